@@ -21,8 +21,16 @@ services:
       - --other=pir.b.example
       # Remove the # to accept the terms of the certificate authority, Let's Encrypt.
       # - --accept-terms
+      # A party on several machines (docs/operating/cluster.md) needs these two, with this host's private address.
+      # - --member-address=10.0.0.10
+      # - --member-nat
     # IPv4 alone: over IPv6, Docker's proxy would hide the clients' addresses from fair queuing.
-    ports: ["0.0.0.0:443:8443"]
+    ports:
+      - "0.0.0.0:443:8443"
+      # With --member-nat:
+      # - "10.0.0.10:7401:7401"
+      # - "10.0.0.10:7404:7404"
+      # - "10.0.0.10:7410-7412:7410-7412"
     extra_hosts: ["host.docker.internal:host-gateway"]
     volumes: ["party:/data", "./input:/input:ro"]
     restart: unless-stopped

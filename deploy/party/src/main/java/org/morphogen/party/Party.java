@@ -23,8 +23,10 @@ import org.morphogen.node.GpuRoom;
 import org.morphogen.node.NodeSettings;
 import org.morphogen.party.machines.Machines;
 import org.morphogen.party.machines.MemberStart;
+import org.morphogen.party.member.AddressPage;
 import org.morphogen.party.member.CoordinatorPoll;
 import org.morphogen.party.member.LocalMember;
+import org.morphogen.party.member.MemberEntry;
 import org.morphogen.party.member.MemberToken;
 import org.morphogen.party.notify.Notifier;
 import org.morphogen.party.notify.PartyHealth;
@@ -147,7 +149,7 @@ public final class Party implements AutoCloseable {
     private boolean isOnlyMachine() {
         try {
             return !folder.member().isMember()
-                    || folder.member().read().members().equals(List.of(LocalMember.entryOf(folder.member())));
+                    || folder.member().read().members().equals(List.of(MemberEntry.of(folder.member())));
         } catch (IOException | MorphogenException _) {
             return false;
         }
@@ -228,7 +230,7 @@ public final class Party implements AutoCloseable {
         }
         folder.write((source.isPresent() ? folder.read() : last).with(chain, capacity));
         checkRows(start, capacity);
-        runServers(start, supervisor, capacity);
+        runServers(start, supervisor, capacity, port);
     }
 
     private void remember(KnownDisk disk) {
@@ -318,16 +320,20 @@ public final class Party implements AutoCloseable {
         }
     }
 
-    private void runServers(MemberStart start, Supervisor supervisor, Capacity capacity)
+    private void runServers(MemberStart start, Supervisor supervisor, Capacity capacity, PublicPort port)
             throws IOException, InterruptedException {
         int party = folder.read().party();
         LocalMember member = parts.add(start.complete());
+        if (member.isOpen()) {
+            AddressPage address = AddressPage.of(member.self());
+            port.ingress().addUnlistedPage(address.path(), address.text());
+        }
         writeOwnSettings(new PartySettings(options, folder, party, capacity, member.self(), member.tls()));
         progress.phase("Starting the servers of party " + party + ".");
         PartyServers servers =
                 new PartyServers(supervisor, options.ports(), folder, progress, metrics.registry(), member);
         servers.start();
-        Machines machines = new Machines(member, folder, progress);
+        Machines machines = new Machines(member, options, folder, progress);
         machines.start(servers, start.ownChanges(member.self()));
         CoordinatorPoll poll = parts.add(new CoordinatorPoll(member::admin, member::observe));
         SelfHealing healing =

@@ -3,9 +3,6 @@ package org.morphogen.deploy.cluster;
 import com.google.common.base.Stopwatch;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,32 +18,65 @@ class BadMachinesIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;
 
-    /** The property "faults" selects them by a regular expression. */
     @Test
     void noSingleBadMachineSpoilsTheParty() throws Exception {
+        play(BadServers.class);
+    }
+
+    @Test
+    void noOldFolderSplitsThePartyAndItsMachinesCanBeChanged() throws Exception {
+        play(OldFoldersAndChanges.class);
+    }
+
+    private void play(Class<? extends ClosedNetwork.Scenario> scenario) throws Exception {
         Files.writeString(folder.resolve("faults"), System.getProperty("faults", ".*"));
-        ClosedNetwork.play(Faults.class, folder, "pebble", "nft", "ss", "openssl");
+        ClosedNetwork.play(scenario, folder, "pebble", "nft", "ss", "openssl");
     }
 
     private interface Fault {
         void play(ThreeMembers party) throws Exception;
     }
 
-    static final class Faults implements ClosedNetwork.Scenario {
+    /** Plays the faults that the property "faults" selects by a regular expression. */
+    private record Selection(ThreeMembers party, String pattern) {
+        Selection(Path folder) throws Exception {
+            this(ThreeMembers.startTwo(folder), Files.readString(folder.resolve("faults")));
+        }
+
+        void play(String name, Fault fault) throws Exception {
+            if (name.matches(pattern)) {
+                System.out.println(name + " begins");
+                Stopwatch time = Stopwatch.createStarted();
+                fault.play(party);
+                System.out.println(name + " took " + time);
+            }
+        }
+    }
+
+    static final class BadServers implements ClosedNetwork.Scenario {
         @Override
         public void play(Path folder) throws Exception {
-            String selection = Files.readString(folder.resolve("faults"));
-            ThreeMembers party = ThreeMembers.startTwo(folder);
-            party.addThird();
-            SequencedMap<String, Fault> faults = new LinkedHashMap<>();
-            for (Map.Entry<String, Fault> fault : faults.entrySet()) {
-                if (fault.getKey().matches(selection)) {
-                    Stopwatch time = Stopwatch.createStarted();
-                    fault.getValue().play(party);
-                    System.out.println(fault.getKey() + " took " + time);
-                }
-            }
-            party.requireNoWrongAnswer();
+            Selection faults = new Selection(folder);
+            faults.party().addThird();
+            faults.party().requireNoWrongAnswer();
+        }
+    }
+
+    static final class OldFoldersAndChanges implements ClosedNetwork.Scenario {
+        @Override
+        public void play(Path folder) throws Exception {
+            Selection faults = new Selection(folder);
+            OldFolders.copyFirst(faults.party());
+            faults.play("restored-of-two", OldFolders::restoreFirstOfTwo);
+            faults.party().addThird();
+            faults.play("restored-of-three", OldFolders::restoreFirstOfThree);
+            faults.play("restored-cut-off", OldFolders::restoreFirstWhileCutOff);
+            faults.play("two-damaged", OldFolders::damageTwoThatStartFirst);
+            faults.play("all-lost", OldFolders::loseAllZooKeeperFolders);
+            faults.play("renumbered", ChangedMachines::renumber);
+            faults.play("suspended", ChangedMachines::suspendAndReturn);
+            faults.play("shut-out", ChangedMachines::shutOutWhileAnotherIsAway);
+            faults.party().requireNoWrongAnswer();
         }
     }
 }

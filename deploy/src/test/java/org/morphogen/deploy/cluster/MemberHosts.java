@@ -154,7 +154,12 @@ final class MemberHosts {
 
     SimulatedMachine.Service startAgain(String name) throws Exception {
         machine(name).reconnect();
-        return start(name, Objects.requireNonNull(commands.get(name)));
+        return start(name, command(name));
+    }
+
+    /** Returns the command with which a machine was last started. */
+    String command(String name) {
+        return Objects.requireNonNull(commands.get(name));
     }
 
     SimulatedMachine.Service service(String name) {

@@ -40,8 +40,10 @@ public final class Ingress implements AutoCloseable {
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
     private final Channel listening;
     private final Endpoint endpoint;
+    private final Routes routes;
 
-    private Ingress(IngressSettings settings, Supplier<ChannelHandler> firstHandler, FairShares memory) {
+    private Ingress(IngressSettings settings, Routes routes, Supplier<ChannelHandler> firstHandler, FairShares memory) {
+        this.routes = routes;
         ServerBootstrap server = new ServerBootstrap()
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childHandler(new ChannelInitializer<>() {
@@ -88,13 +90,13 @@ public final class Ingress implements AutoCloseable {
         if (settings.certificate().isPresent()) {
             ServerCertificates certificates = new ServerCertificates(
                     settings.certificate().get(), settings.privateKey().orElseThrow(), challengeForName);
-            return new Ingress(settings, () -> new TlsHandshake(certificates, routes), memory);
+            return new Ingress(settings, routes, () -> new TlsHandshake(certificates, routes), memory);
         }
         if (!settings.listen().isLoopback()) {
             throw FailureReason.SETTINGS_INVALID.because("--listen: " + settings.listen() + " is not a loopback"
                     + " address, and plain text may not leave the machine. Set --domain, or use 127.0.0.1.");
         }
-        return new Ingress(settings, () -> new HttpVersionDetector(routes), memory);
+        return new Ingress(settings, routes, () -> new HttpVersionDetector(routes), memory);
     }
 
     static MorphogenException cannotListen(Endpoint listen, Throwable cause) {
@@ -122,6 +124,11 @@ public final class Ingress implements AutoCloseable {
     /** Returns where the port listens; if the settings say port 0, with the one that was picked. */
     public Endpoint endpoint() {
         return endpoint;
+    }
+
+    /** Shows a text to whoever knows its path. */
+    public void addUnlistedPage(String path, String text) {
+        routes.addUnlistedPage(path, text);
     }
 
     /** Registers the metrics of a process whose only port this is. */

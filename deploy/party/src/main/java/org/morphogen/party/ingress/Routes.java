@@ -1,7 +1,9 @@
 package org.morphogen.party.ingress;
 
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.morphogen.party.ingress.IngressSettings.Upstream;
@@ -16,6 +18,7 @@ final class Routes {
     private final Backend node;
     private final Supplier<String> frontPageHtml;
     private final BooleanSupplier ready;
+    private final Map<String, String> unlisted = new ConcurrentHashMap<>();
 
     /** A process behind the ingress. */
     record Backend(String name, Upstream ports) {
@@ -42,9 +45,17 @@ final class Routes {
         return path.startsWith(QUERIES) ? node : coordinator;
     }
 
+    void addUnlistedPage(String path, String text) {
+        unlisted.put(path, text);
+    }
+
     /** Returns the answer to any other request. */
     Page page(String method, String path) {
         String name = path.split("\\?", 2)[0];
+        String text = unlisted.get(name);
+        if (text != null) {
+            return Page.text(HttpResponseStatus.OK, text);
+        }
         if (!PAGES.contains(name)) {
             return Page.text(HttpResponseStatus.NOT_FOUND, "There is no such page. Calls need gRPC or a WebSocket.");
         }

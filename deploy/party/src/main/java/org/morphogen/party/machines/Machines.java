@@ -4,9 +4,12 @@ import com.google.common.collect.Sets;
 import com.google.common.util.concurrent.Uninterruptibles;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -24,6 +27,7 @@ import org.morphogen.party.notify.Notifier;
 import org.morphogen.party.notify.PartyHealth;
 import org.morphogen.party.servers.PartySettings;
 import org.morphogen.party.settings.PartyFolder;
+import org.morphogen.party.settings.PartyOptions;
 import org.morphogen.party.status.PartyProgress;
 import org.morphogen.protocol.v1.Greeting;
 import org.morphogen.protocol.v1.MachineList;
@@ -45,6 +49,9 @@ public final class Machines {
     /** The other members need some seconds to answer a machine that has just started. */
     private static final Duration STARTING = Duration.ofSeconds(30);
 
+    /** A webhook that is added later hears of no older enrolment. */
+    private static final Duration NEWS = Duration.ofDays(1);
+
     /** What only the machine itself can know. */
     private static final Set<String> LOCAL_CODES = Stream.of(
                     PartyHealth.Code.DISK_FULL, PartyHealth.Code.REJOINING, PartyHealth.Code.CANNOT_HEAL)
@@ -52,6 +59,7 @@ public final class Machines {
             .collect(Collectors.toUnmodifiableSet());
 
     private final LocalMember member;
+    private final PartyOptions options;
     private final PartyFolder folder;
     private final PartyProgress progress;
     private final long startNanos = System.nanoTime();
@@ -63,7 +71,8 @@ public final class Machines {
     private List<String> reportedAway = List.of();
     private boolean needsToken;
 
-    public Machines(LocalMember member, PartyFolder folder, PartyProgress progress) {
+    public Machines(LocalMember member, PartyOptions options, PartyFolder folder, PartyProgress progress) {
+        this.options = options;
         this.member = member;
         this.folder = folder;
         this.progress = progress;
@@ -79,7 +88,14 @@ public final class Machines {
             needsToken = member.roster().members().size() == 1
                     && member.roster().record().getRemovedCount() == 0
                     && Files.notExists(folder.memberToken());
-            member.start(servers, ownChanges, progress::warnOnce);
+            member.greet(next -> next.addAllEthereumHosts(options.executionClients().stream()
+                    .map(url -> Objects.requireNonNullElse(url.getHost(), "localhost"))
+                    .toList()));
+            member.start(
+                    servers,
+                    ownChanges,
+                    options.setting("coordinator.probe.tls.trusted").map(Path::of),
+                    progress::warnOnce);
         } else {
             member.startOnLoopback(servers, ownChanges);
         }
@@ -203,6 +219,14 @@ public final class Machines {
     public boolean notifies(Notifier notifier) {
         SortedMap<Integer, Greeting> greetings = member.greetings();
         greetings.values().forEach(one -> notifier.learn(one.getNotified()));
+        for (Member machine : member.roster().members()) {
+            if (Instant.ofEpochSecond(machine.getEnrolled()).plus(NEWS).isAfter(Instant.now())) {
+                notifier.announce(
+                        "MACHINE_ENROLLED:" + Roster.nodeId(machine),
+                        "The machine " + machine.getName()
+                                + " has enrolled. If it is not yours, remove it with --force.");
+            }
+        }
         member.greet(next -> next.setNotified(notifier.sent()));
         // A machine without a webhook says nothing of notifications.
         return greetings.headMap(member.self().getNumber()).values().stream()

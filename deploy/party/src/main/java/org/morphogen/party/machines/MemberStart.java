@@ -1,10 +1,7 @@
 package org.morphogen.party.machines;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.NetworkInterface;
 import java.net.URI;
-import java.net.UnknownHostException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
@@ -16,7 +13,9 @@ import org.morphogen.coordinator.CoordinatorSettings;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.node.NodeSettings;
 import org.morphogen.party.member.Enrolment;
+import org.morphogen.party.member.LocalAddresses;
 import org.morphogen.party.member.LocalMember;
+import org.morphogen.party.member.MemberEntry;
 import org.morphogen.party.member.MemberToken;
 import org.morphogen.party.member.Roster;
 import org.morphogen.party.servers.PartySettings;
@@ -103,7 +102,10 @@ public final class MemberStart {
         if (token.isPresent()) {
             start.requireChain();
         }
-        LocalMember.requirePorts(start.machine);
+        MemberEntry.requirePorts(start.machine);
+        if (token.isEmpty() && !folder.member().isMember()) {
+            MemberEntry.requireUnexpected(start.machine);
+        }
         return start;
     }
 
@@ -111,7 +113,8 @@ public final class MemberStart {
         return Member.newBuilder()
                 .setName(options.name().toString())
                 .setHost(options.memberAddress().orElse(defaultHost))
-                .setFirstPort(options.ports().first());
+                .setFirstPort(options.ports().first())
+                .setMapped(options.memberNat());
     }
 
     /** Returns the record that this start has. */
@@ -159,43 +162,36 @@ public final class MemberStart {
 
     private static MemberStart returning(PartyOptions options, PartyFolder folder) throws IOException {
         Roster roster = folder.member().read();
-        Member known = LocalMember.entryOf(folder.member());
-        Member machine =
-                entry(options, known.getHost()).setNumber(known.getNumber()).build();
+        Member known = MemberEntry.of(folder.member());
+        Member machine = entry(options, known.getHost())
+                .setNumber(known.getNumber())
+                .setCa(known.getCa())
+                .build();
         options.memberOf().ifPresent(party -> requireParty(folder, roster, party));
-        boolean moves = !machine.getName().equals(known.getName())
-                || !machine.getHost().equals(known.getHost())
-                || machine.getFirstPort() != known.getFirstPort();
-        boolean mayMove = roster.members().size() == 1 && options.memberOf().isEmpty();
-        if (moves ? !mayMove : isElsewhere(known.getHost())) {
+        if (!machine.getMapped()
+                && machine.getHost().equals(known.getHost())
+                && !LocalAddresses.mayBeOwn(known.getHost())) {
             throw FailureReason.SETTINGS_INVALID
-                    .because("%s belongs to the member %s at %s, with --private-ports %d. It may be a copy."
-                            .formatted(folder.root(), known.getName(), known.getHost(), known.getFirstPort()))
+                    .because("%s belongs to the member %s at %s, which is no address of this machine. It may be a copy."
+                            .formatted(folder.root(), known.getName(), known.getHost()))
                     .advising(
-                            mayMove
-                                    ? "If that machine's address has changed, give the new one with --member-address."
-                                    : "To add or move a machine, start it with a new --folder and a member token.");
+                            "If that machine's address has changed, give the new one with --member-address. To add a machine, start it with a new --folder and a member token.");
         }
-        return new MemberStart(
-                options, folder, folder.read(), roster, machine, moves ? MemberStart::found : MemberStart::open);
+        MemberEntry.requireMovable(folder.member(), machine);
+        return new MemberStart(options, folder, folder.read(), roster, machine, start -> {
+            MemberEntry.move(folder.memberFiles(), machine);
+            return start.open();
+        });
     }
 
     private static void requireParty(PartyFolder folder, Roster roster, PartyName party) {
         Set<String> named = Set.copyOf(List.of(party.toString().split(",", -1)));
         if (Stream.concat(roster.members().stream(), roster.record().getRemovedList().stream())
-                .noneMatch(member -> named.contains(member.getName()))) {
+                .flatMap(member -> Stream.concat(Stream.of(member.getName()), member.getFormerNamesList().stream()))
+                .noneMatch(named::contains)) {
             throw FailureReason.SETTINGS_INVALID
                     .because(folder.root() + " belongs to the party " + roster.name() + ", not to " + party + ".")
                     .advising("Correct --member-of, or use a new --folder.");
-        }
-    }
-
-    private static boolean isElsewhere(String host) throws IOException {
-        try {
-            InetAddress address = InetAddress.getByName(host);
-            return !address.isLoopbackAddress() && NetworkInterface.getByInetAddress(address) == null;
-        } catch (UnknownHostException _) {
-            return false;
         }
     }
 
@@ -231,7 +227,7 @@ public final class MemberStart {
     }
 
     private LocalMember found() throws IOException {
-        LocalMember.found(
+        MemberEntry.found(
                 folder.memberFiles(),
                 machine,
                 newRoster()

@@ -6,6 +6,7 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -19,6 +20,8 @@ import org.morphogen.protocol.v1.IsRemovedRequest;
 import org.morphogen.protocol.v1.IsRemovedResponse;
 import org.morphogen.protocol.v1.Member;
 import org.morphogen.protocol.v1.PartyDescription;
+import org.morphogen.protocol.v1.RemindResponse;
+import org.morphogen.protocol.v1.Reminder;
 import org.morphogen.protocol.v1.RosterRecord;
 import org.morphogen.transport.PartyName;
 
@@ -26,13 +29,19 @@ import org.morphogen.transport.PartyName;
 final class EnrolmentEndpoint extends EnrolmentServiceGrpc.EnrolmentServiceImplBase {
 
     private static final Pattern HOST = Pattern.compile("[A-Za-z0-9.:-]{1,253}");
-    private static final int MAX_FIRST_PORT = 65_500;
+    static final int MAX_FIRST_PORT = 65_500;
 
     private final Supplier<Roster> roster;
     private final Function<UnaryOperator<Roster>, Roster> update;
+    private final Consumer<Reminder> reminders;
     private final InstantSource clock;
 
-    EnrolmentEndpoint(Supplier<Roster> roster, Function<UnaryOperator<Roster>, Roster> update, InstantSource clock) {
+    EnrolmentEndpoint(
+            Supplier<Roster> roster,
+            Function<UnaryOperator<Roster>, Roster> update,
+            Consumer<Reminder> reminders,
+            InstantSource clock) {
+        this.reminders = reminders;
         this.roster = roster;
         this.update = update;
         this.clock = clock;
@@ -53,7 +62,9 @@ final class EnrolmentEndpoint extends EnrolmentServiceGrpc.EnrolmentServiceImplB
     @Override
     public void enrol(EnrolRequest request, StreamObserver<RosterRecord> reply) {
         MemberToken.require(roster.get(), request.getSecret(), clock.instant());
-        Member machine = request.getMachine();
+        Member machine = request.getMachine().toBuilder()
+                .setEnrolled(clock.instant().getEpochSecond())
+                .build();
         try {
             requireValid(machine);
             // A conflict explains more than the ports of the machine that it conflicts with.
@@ -90,6 +101,13 @@ final class EnrolmentEndpoint extends EnrolmentServiceGrpc.EnrolmentServiceImplB
             // The same message fits.
         }
         throw FailureReason.REQUEST_INVALID.because("The machine's name, address or CA is malformed.");
+    }
+
+    @Override
+    public void remind(Reminder reminder, StreamObserver<RemindResponse> reply) {
+        reminders.accept(reminder);
+        reply.onNext(RemindResponse.getDefaultInstance());
+        reply.onCompleted();
     }
 
     @Override

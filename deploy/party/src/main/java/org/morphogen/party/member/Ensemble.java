@@ -14,6 +14,7 @@ import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.data.Stat;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.protocol.v1.RosterRecord;
+import org.morphogen.server.zookeeper.ClusterPaths;
 import org.morphogen.transport.Endpoint;
 
 /** A supervisor's session with the ZooKeeper server on its own machine. Calls fail with UNAVAILABLE. Thread-safe. */
@@ -55,7 +56,7 @@ final class Ensemble implements AutoCloseable {
     }
 
     /**
-     * Applies a change to the newer of the stored and the known roster, and returns the result. So the members restore a
+     * Applies a change to the merge of the stored and the known roster, and returns the result. So the members restore a
      * roster that ZooKeeper has lost. The change may run several times.
      */
     Roster update(Roster known, UnaryOperator<Roster> change) {
@@ -75,9 +76,7 @@ final class Ensemble implements AutoCloseable {
                     RosterRecord.parseFrom(client.getData().storingStatIn(stat).forPath(ROSTER)));
             Roster next = changed(known, stored, change);
             if (!next.record().equals(stored.record())) {
-                client.setData()
-                        .withVersion(stat.getVersion())
-                        .forPath(ROSTER, next.record().toByteArray());
+                var _ = rewrite(ROSTER, next.record().toByteArray(), stat);
             }
             return Optional.of(next);
         } catch (KeeperException.NoNodeException _) {
@@ -91,11 +90,24 @@ final class Ensemble implements AutoCloseable {
 
     /** Returns what {@link #update} stores. Pure. */
     static Roster changed(Roster known, Roster stored, UnaryOperator<Roster> change) {
-        Roster base = known.isNewerThan(stored) ? known : stored;
-        Roster changed = change.apply(base);
-        return changed.record().equals(base.record())
-                ? base
-                : changed.edit(record -> record.setVersion(record.getVersion() + 1));
+        Roster changed = change.apply(RosterMerge.of(stored, known));
+        boolean hasVersion = changed.record().equals(known.isNewerThan(stored) ? known.record() : stored.record());
+        return hasVersion ? changed : changed.edit(record -> record.setVersion(record.getVersion() + 1));
+    }
+
+    /** Makes the leader take a new term: its writes require the version of this znode that it has last written. */
+    void endTerm(int party) {
+        String path = new ClusterPaths(party).term();
+        var _ = call(() -> {
+            Stat stat = new Stat();
+            return client.checkExists().forPath(path) == null
+                    ? stat
+                    : rewrite(path, client.getData().storingStatIn(stat).forPath(path), stat);
+        });
+    }
+
+    private Stat rewrite(String path, byte[] bytes, Stat read) throws Exception {
+        return client.setData().withVersion(read.getVersion()).forPath(path, bytes);
     }
 
     private void create(String path) throws Exception {

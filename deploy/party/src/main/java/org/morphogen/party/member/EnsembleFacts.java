@@ -2,17 +2,24 @@ package org.morphogen.party.member;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import org.morphogen.failure.FailureReason;
 import org.morphogen.protocol.v1.Member;
 
 /**
- * What the folder of a member's ZooKeeper server holds, and how that server is therefore to start. Pure.
+ * What the folder of a member's ZooKeeper server holds. Pure.
  *
  * @param version of the newest layout that it has accepted; 0 if there is none
  * @param layout that layout, if it can be read
  * @param epochs those of its two epochs that can be read
+ * @param zxid its last transaction; 0 if it has no records
+ * @param isolatedAt its last transaction before it began to vote in isolation, if it has
  */
-record EnsembleFacts(long version, Optional<EnsembleLayout> layout, List<Long> epochs) {
+record EnsembleFacts(
+        long version, Optional<EnsembleLayout> layout, List<Long> epochs, long zxid, OptionalLong isolatedAt) {
+
+    static final EnsembleFacts EMPTY = new EnsembleFacts(0, Optional.empty(), List.of(), 0, OptionalLong.empty());
 
     /** Each founding starts a new range of ZooKeeper's epochs, so that its layout and records outrank all earlier ones. */
     static final int EPOCH_BITS = 12;
@@ -20,41 +27,50 @@ record EnsembleFacts(long version, Optional<EnsembleLayout> layout, List<Long> e
     /** An ensemble's number ends in that of its founder, so that one of two concurrent foundings outranks the other. */
     private static final int FOUNDERS = 256;
 
-    /** Returns the number of the ensemble that this machine would found. */
-    int nextEnsemble(Member self, int lastEnsemble) {
-        long lastEpoch = epochs.stream().reduce(0L, Math::max);
-        return (Math.max(lastEnsemble, (int) (lastEpoch >> EPOCH_BITS)) / FOUNDERS + 1) * FOUNDERS + self.getNumber();
-    }
-
-    /** Whether a crash has interrupted this machine's founding, or it is the only voter and has lost its files. */
-    boolean needsFounding(Roster roster, Member self) {
-        if (isOutdated(roster)) {
-            return roster.record().getEnsemble() % FOUNDERS == self.getNumber();
+    /** Returns the number of the ensemble that this machine would found, above an earlier one and an epoch. */
+    static int nextEnsemble(Member self, int lastEnsemble, long lastEpoch) {
+        int next =
+                (Math.max(lastEnsemble, (int) (lastEpoch >> EPOCH_BITS)) / FOUNDERS + 1) * FOUNDERS + self.getNumber();
+        if ((long) next << EPOCH_BITS > Integer.MAX_VALUE) {
+            throw FailureReason.STORAGE_FAILED
+                    .because("The party has founded its ZooKeeper ensemble 2,047 times, which is the limit.")
+                    .advising("Set up a new party.");
         }
-        boolean isWhole = layout.isPresent() && epochs.size() == 2;
-        // A machine that is leaving may still vote, so the roster then does not tell the layout.
-        boolean isKnown = layout.isPresent() || roster.members().stream().noneMatch(Roster::isLeaving);
-        return !isWhole
-                && isKnown
-                && layout.orElse(EnsembleLayout.wantedBy(roster)).voters().equals(Set.of(self.getNumber()));
+        return next;
     }
 
-    /**
-     * Returns the layout to start with in the place of the folder's. A server must keep the last one that it has accepted, or it
-     * might form a second quorum. One that is not in the ensemble starts as an observer, which cannot, and learns the layout.
-     */
-    Optional<EnsembleLayout> guess(Roster roster, Member self) {
-        if (!isOutdated(roster) && layout.isPresent() && layout.get().servers().containsKey(self.getNumber())) {
-            return Optional.empty();
-        }
-        List<Member> others = roster.members().stream()
-                .filter(machine -> machine.getNumber() != self.getNumber())
-                .toList();
-        return Optional.of(EnsembleLayout.of(roster.members(), others));
+    long epoch() {
+        return epochs.stream().reduce(zxid >> Integer.SIZE, Math::max);
     }
 
-    private boolean isOutdated(Roster roster) {
-        return version > 0
-                && version >>> (Integer.SIZE + EPOCH_BITS) < roster.record().getEnsemble();
+    /** Returns how new its records count as. What it wrote in isolation does not count, since that may continue an old copy. */
+    long claim() {
+        return Math.min(zxid, isolatedAt.orElse(zxid));
+    }
+
+    /** Whether it has the records of the roster's ensemble. A founder may have none yet. */
+    boolean isCurrent(Roster roster, Member self) {
+        boolean hasEpochs = epochs.size() == 2;
+        return !isOutdated(roster)
+                && (isOnlyVoter(self) ? hasEpochs || zxid >> Integer.SIZE >= version >> Integer.SIZE : zxid > 0);
+    }
+
+    boolean isOutdated(Roster roster) {
+        long newest = Math.max(version, zxid);
+        return newest > 0
+                && newest >> (Integer.SIZE + EPOCH_BITS) < roster.record().getEnsemble();
+    }
+
+    boolean isOnlyVoter(Member self) {
+        return voters().equals(Set.of(self.getNumber()));
+    }
+
+    Set<Integer> voters() {
+        return layout.map(EnsembleLayout::voters).orElse(Set.of());
+    }
+
+    boolean lists(Member machine) {
+        return layout.filter(known -> known.servers().containsKey(machine.getNumber()))
+                .isPresent();
     }
 }

@@ -9,33 +9,97 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.NoSuchAlgorithmException;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Properties;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
+import org.apache.zookeeper.server.persistence.FileTxnLog;
 import org.morphogen.protocol.v1.Member;
 import org.morphogen.runtime.disk.DurableFile;
+import org.morphogen.runtime.disk.WorkFolder;
 import org.morphogen.transport.Endpoint;
 
-/** Prepares the folder of a member's ZooKeeper server. Call its methods while that server does not run. */
-record EnsembleFolder(Path data) {
+/** The folder of a member's ZooKeeper server. Only {@link #facts} and {@link #isolate} may be called while that server runs. */
+final class EnsembleFolder {
 
     private static final String LAYOUT = "zoo.cfg.dynamic.";
     private static final Pattern LAYOUT_FILE = Pattern.compile(Pattern.quote(LAYOUT) + "[0-9a-f]{1,16}");
     private static final List<String> EPOCH_FILES = List.of("acceptedEpoch", "currentEpoch");
 
-    private EnsembleFacts facts() throws IOException {
+    private static final Pattern RECORDS_FILE = Pattern.compile("(log|snapshot)\\.([0-9a-f]{1,15})");
+
+    private final Path data;
+
+    /** The last transaction of the files with these times, since finding it reads a whole log. */
+    private Map.Entry<Map<Path, Long>, Long> lastZxid = Map.entry(Map.of(), 0L);
+
+    EnsembleFolder(Path data) {
+        this.data = data;
+    }
+
+    /** The records of a server with a quorum keep changing, so the start of its epoch stands for them. */
+    EnsembleFacts facts(boolean hasQuorum) throws IOException {
         Optional<Path> layout = newestLayout();
         return new EnsembleFacts(
                 layout.map(EnsembleFolder::version).orElse(0L),
                 layout.flatMap(EnsembleFolder::read),
-                EPOCH_FILES.stream().flatMap(file -> epoch(file).stream()).toList());
+                EPOCH_FILES.stream()
+                        .flatMap(file -> number(records().resolve(file)).stream())
+                        .toList(),
+                hasQuorum ? number(records().resolve(EPOCH_FILES.getLast())).orElse(0L) << Integer.SIZE : zxid(),
+                // A damaged note must not make the records count for more.
+                Files.exists(isolation()) ? OptionalLong.of(number(isolation()).orElse(1L)) : OptionalLong.empty());
     }
 
-    int nextEnsemble(Member self, int lastEnsemble) throws IOException {
-        return facts().nextEnsemble(self, lastEnsemble);
+    private synchronized long zxid() throws IOException {
+        Map<Path, Long> times = new HashMap<>();
+        long named = 0;
+        for (Path file : list(records())) {
+            Matcher name = RECORDS_FILE.matcher(String.valueOf(file.getFileName()));
+            if (name.matches()) {
+                times.put(file, file.toFile().lastModified());
+                named = Math.max(named, Long.parseLong(name.group(2), 16));
+            }
+        }
+        if (!times.equals(lastZxid.getKey())) {
+            lastZxid = Map.entry(times, times.isEmpty() ? 0 : Math.max(named, lastLogged()));
+        }
+        return lastZxid.getValue();
+    }
+
+    private long lastLogged() throws IOException {
+        try (FileTxnLog log = new FileTxnLog(records().toFile())) {
+            return log.getLastLoggedZxid();
+        } catch (RuntimeException _) {
+            // The server reports the damage when it starts.
+            return 0;
+        }
+    }
+
+    /** Notes that only the transactions up to this one count. */
+    void isolate(long zxid) throws IOException {
+        write(isolation(), Long.toString(zxid));
+    }
+
+    /** Leaves the folder as a new member's, and returns where its records have gone, if it had any. */
+    Optional<Path> setAside() throws IOException {
+        Optional<Path> aside = Optional.of(data.resolve("set-aside"));
+        if (zxid() > 0) {
+            WorkFolder.remove(aside.get());
+            DurableFile.move(records(), aside.get());
+        } else {
+            WorkFolder.remove(records());
+            aside = Optional.empty();
+        }
+        deleteLayouts(_ -> true);
+        DurableFile.delete(isolation());
+        return aside;
     }
 
     /** Makes this machine the only voter of an ensemble that keeps its records. */
@@ -47,41 +111,60 @@ record EnsembleFolder(Path data) {
             write(records().resolve(file), Long.toString(epoch));
         }
         writeLayout(epoch << Integer.SIZE, EnsembleLayout.of(List.of(self), List.of(self)));
-    }
-
-    boolean needsFounding(Roster roster, Member self) throws IOException {
-        return facts().needsFounding(roster, self);
+        DurableFile.delete(isolation());
     }
 
     /** Writes the settings for the next start. {@code password} lets a caller change the roster and the layout. */
-    void prepare(Roster roster, Member self, MemberFolder certificates, Endpoint listen, String password)
+    void prepare(EnsembleSurvey now, EnsemblePolicy policy, MemberFolder certificates, Endpoint listen, String password)
             throws IOException {
         MemberFolder.createPrivate(data);
         for (String file : EPOCH_FILES) {
-            if (epoch(file).isEmpty()) {
+            if (number(records().resolve(file)).isEmpty()) {
                 // ZooKeeper then derives it from its records.
                 DurableFile.delete(records().resolve(file));
             }
         }
-        write(data.resolve("myid"), Integer.toString(self.getNumber()));
+        boolean isConnected = policy.mode() == EnsemblePolicy.Mode.CONNECTED;
+        if (isConnected) {
+            DurableFile.delete(isolation());
+        } else if (policy.mode() == EnsemblePolicy.Mode.ISOLATED) {
+            isolate(now.own().claim());
+        }
+        write(data.resolve("myid"), Integer.toString(now.self().getNumber()));
         Properties settings = settings(certificates, listen, password);
-        settings.setProperty("dynamicConfigFile", chooseLayout(roster, self).toString());
+        settings.setProperty("dynamicConfigFile", chooseLayout(now, policy).toString());
+        settings.setProperty("quorumListenOnAllIPs", Boolean.toString(now.self().getMapped()));
+        settings.setProperty(
+                "ssl.quorum.trustStore.location",
+                (isConnected ? certificates.bundle() : certificates.caCertificate()).toString());
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         settings.store(text, "Every start of 'morphogen party' overwrites this file.");
         DurableFile.write(data.resolve("zoo.cfg"), text.toByteArray());
     }
 
-    private Path chooseLayout(Roster roster, Member self) throws IOException {
-        Optional<EnsembleLayout> guess = facts().guess(roster, self);
-        Optional<Path> accepted = newestLayout().filter(_ -> guess.isEmpty());
-        for (Path file : MoreFiles.listFiles(data)) {
-            String name = String.valueOf(file.getFileName());
-            boolean isKept = accepted.isPresent() && (file.equals(accepted.get()) || name.equals(LAYOUT + "next"));
-            if (name.startsWith(LAYOUT) && !isKept) {
+    private Path chooseLayout(EnsembleSurvey now, EnsemblePolicy policy) throws IOException {
+        EnsemblePolicy.Start start = policy.layout(now);
+        Optional<Path> accepted = newestLayout()
+                .filter(file ->
+                        version(file) == start.version() && now.own().layout().equals(Optional.of(start.layout())));
+        Path chosen = accepted.isPresent() ? accepted.get() : writeLayout(start.version(), start.layout());
+        // A server that only waits may still need its layout.
+        deleteLayouts(file -> policy.mode() != EnsemblePolicy.Mode.WAITING
+                && !file.equals(chosen)
+                && !file.endsWith(LAYOUT + "next"));
+        return chosen;
+    }
+
+    private void deleteLayouts(Predicate<Path> unwanted) throws IOException {
+        for (Path file : list(data)) {
+            if (String.valueOf(file.getFileName()).startsWith(LAYOUT) && unwanted.test(file)) {
                 DurableFile.delete(file);
             }
         }
-        return accepted.isPresent() ? accepted.get() : writeLayout(0, guess.orElseThrow());
+    }
+
+    private static List<Path> list(Path folder) throws IOException {
+        return Files.isDirectory(folder) ? MoreFiles.listFiles(folder) : List.of();
     }
 
     private Properties settings(MemberFolder certificates, Endpoint listen, String password) {
@@ -105,8 +188,6 @@ record EnsembleFolder(Path data) {
                 Map.entry(
                         "ssl.quorum.keyStore.location", certificates.identity().toString()),
                 Map.entry("ssl.quorum.keyStore.type", "PEM"),
-                Map.entry(
-                        "ssl.quorum.trustStore.location", certificates.bundle().toString()),
                 Map.entry("ssl.quorum.trustStore.type", "PEM"),
                 // Every CA in the bundle could issue any name, and a caller's source address need not be its own.
                 Map.entry("ssl.quorum.hostnameVerification", "false")));
@@ -128,13 +209,10 @@ record EnsembleFolder(Path data) {
 
     /** Version 0 is a guess of this class, which no ensemble has accepted. */
     private Optional<Path> newestLayout() throws IOException {
-        return (Files.isDirectory(data) ? MoreFiles.listFiles(data) : List.<Path>of())
-                .stream()
-                        .filter(file -> LAYOUT_FILE
-                                        .matcher(String.valueOf(file.getFileName()))
-                                        .matches()
-                                && version(file) > 0)
-                        .max(Comparator.comparingLong(EnsembleFolder::version));
+        return list(data).stream()
+                .filter(file ->
+                        LAYOUT_FILE.matcher(String.valueOf(file.getFileName())).matches() && version(file) > 0)
+                .max(Comparator.comparingLong(EnsembleFolder::version));
     }
 
     private static long version(Path layout) {
@@ -148,8 +226,12 @@ record EnsembleFolder(Path data) {
                                 && layout.servers().size() == text.lines().count()));
     }
 
-    private Optional<Long> epoch(String file) {
-        return text(records().resolve(file)).map(Longs::tryParse);
+    private static Optional<Long> number(Path file) {
+        return text(file).map(Longs::tryParse);
+    }
+
+    private Path isolation() {
+        return data.resolve("isolated");
     }
 
     private static Optional<String> text(Path file) {

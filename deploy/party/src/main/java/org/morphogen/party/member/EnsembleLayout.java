@@ -20,12 +20,30 @@ record EnsembleLayout(SortedMap<Integer, String> servers) {
     static EnsembleLayout of(List<Member> members, List<Member> voters) {
         SortedMap<Integer, String> servers = new TreeMap<>();
         for (Member machine : members) {
-            servers.put(
-                    machine.getNumber(),
-                    MemberPort.QUORUM.of(machine) + ":"
-                            + MemberPort.ELECTION.of(machine).port() + (voters.contains(machine) ? VOTER : OBSERVER));
+            servers.put(machine.getNumber(), line(machine, voters.contains(machine)));
         }
         return new EnsembleLayout(servers);
+    }
+
+    private static String line(Member machine, boolean votes) {
+        return MemberPort.QUORUM.of(machine) + ":"
+                + MemberPort.ELECTION.of(machine).port() + (votes ? VOTER : OBSERVER);
+    }
+
+    /** Returns the same servers at the addresses that the roster has for them. */
+    EnsembleLayout movedTo(Roster roster) {
+        SortedMap<Integer, String> moved = new TreeMap<>(servers);
+        for (Member machine :
+                roster.members().stream().filter(entry -> entry.getMoves() > 0).toList()) {
+            moved.computeIfPresent(machine.getNumber(), (_, line) -> line(machine, line.endsWith(VOTER)));
+        }
+        return new EnsembleLayout(moved);
+    }
+
+    EnsembleLayout withObserver(Member machine) {
+        SortedMap<Integer, String> more = new TreeMap<>(servers);
+        more.put(machine.getNumber(), line(machine, false));
+        return new EnsembleLayout(more);
     }
 
     static EnsembleLayout wantedBy(Roster roster) {

@@ -1,16 +1,13 @@
 package org.morphogen.party.member;
 
-import com.google.protobuf.ByteString;
 import io.grpc.Server;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -23,13 +20,13 @@ import java.util.stream.Stream;
 import org.morphogen.coordinator.admin.cli.admin.AdminSettings;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.protocol.v1.GreetRequest;
 import org.morphogen.protocol.v1.Greeting;
 import org.morphogen.protocol.v1.MachineList;
 import org.morphogen.protocol.v1.MakeTokenResponse;
 import org.morphogen.protocol.v1.Member;
 import org.morphogen.protocol.v1.NodeInfo;
 import org.morphogen.protocol.v1.PartyStatus;
-import org.morphogen.protocol.v1.RosterRecord;
 import org.morphogen.runtime.disk.DurableFile;
 import org.morphogen.runtime.lifecycle.ClosingStack;
 import org.morphogen.runtime.lifecycle.MonotonicClock;
@@ -44,6 +41,7 @@ import org.morphogen.transport.TlsSettings;
 public final class LocalMember implements AutoCloseable {
 
     private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final Duration SEARCH_INTERVAL = Duration.ofSeconds(5);
 
     private final MemberFiles files;
     private final Endpoint zooKeeper;
@@ -51,32 +49,41 @@ public final class LocalMember implements AutoCloseable {
     private final Member self;
     private final TlsSettings tls;
     private final Optional<Endpoint> supervisor;
+    private final Optional<Reminders> reminders;
     private final Peers peers;
-    private final Ensemble ensemble;
-    private final EnsembleFolder ensembleFolder;
-    private final String password = HexFormat.of().formatHex(MemberToken.newSecret());
+    private final LocalEnsemble ensemble;
+    private final SplitWatch splits = new SplitWatch(MonotonicClock.SYSTEM);
     private final ClosingStack parts = new ClosingStack(_ -> {});
     private final AtomicReference<Greeting> greeting = new AtomicReference<>(
             Greeting.newBuilder().setRelease(Release.VERSION).build());
 
-    private volatile int startedEnsemble;
     private volatile boolean hasServed;
     private volatile Optional<LocalServers> servers = Optional.empty();
-    private volatile Optional<EnsembleLayout> layout = Optional.empty();
+
     private volatile Optional<PartyStatus> status = Optional.empty();
     private volatile List<NodeInfo> nodes = List.of();
 
     /**
-     * Opens a member's folder, and renews its certificate if that is due.
+     * Opens a member's folder, and asks the others for news, so that no server starts on an old roster.
      *
      * @param zooKeeper where this machine's ZooKeeper is to listen for its own servers
      */
     public static LocalMember inFolder(MemberFiles files, Endpoint zooKeeper) throws IOException {
         RosterStore store = new RosterStore(files);
-        Member self = entryOf(files.member());
-        files.member().renewIfDue(self, Instant.now());
-        return new LocalMember(
-                files, zooKeeper, store, self, files.member().tls(), Optional.of(MemberPort.SUPERVISOR.of(self)));
+        Member self = MemberEntry.of(files.member());
+        // The last one may name an earlier address.
+        files.member().issue(self);
+        LocalMember member = new LocalMember(
+                files, zooKeeper, store, self, files.member().tls(), Optional.of(new Reminders(files.member())));
+        try {
+            member.peers.poll(member.roster(), self);
+            member.learn();
+            member.requireMembership();
+            return member;
+        } catch (IOException | RuntimeException e) {
+            member.close();
+            throw e;
+        }
     }
 
     /** Returns the only member of a roster that is on no disk. It has neither a certificate nor a port for others. */
@@ -96,16 +103,16 @@ public final class LocalMember implements AutoCloseable {
             RosterStore store,
             Member self,
             TlsSettings tls,
-            Optional<Endpoint> supervisor) {
+            Optional<Reminders> reminders) {
         this.files = files;
         this.zooKeeper = zooKeeper;
         this.store = store;
         this.self = self;
         this.tls = tls;
-        this.supervisor = supervisor;
-        this.ensembleFolder = new EnsembleFolder(files.zooKeeper());
-        this.peers = parts.add(new Peers(tls, MonotonicClock.SYSTEM));
-        this.ensemble = parts.add(new Ensemble(zooKeeper, password));
+        this.reminders = reminders;
+        this.supervisor = reminders.map(_ -> MemberPort.SUPERVISOR.of(self));
+        this.peers = parts.add(new Peers(tls, reminders, MonotonicClock.SYSTEM));
+        this.ensemble = parts.add(new LocalEnsemble(files, zooKeeper, store, self, this::othersGreetings));
     }
 
     /** Whether further machines can reach this one. Otherwise its servers listen on loopback, and ZooKeeper is standalone. */
@@ -113,110 +120,42 @@ public final class LocalMember implements AutoCloseable {
         return supervisor.isPresent();
     }
 
-    /** Returns this machine's entry in its roster. Fails with SETTINGS_INVALID if it has been removed. */
-    public static Member entryOf(MemberFolder folder) throws IOException {
-        Roster roster = folder.read();
-        ByteString ca = folder.ca();
-        if (Files.exists(folder.removed())
-                || roster.record().getRemovedList().stream()
-                        .anyMatch(gone -> gone.getCa().equals(ca))) {
-            throw removal();
-        }
-        return roster.withCa(ca).orElseThrow(() -> folder.damaged("files of this machine's CA"));
-    }
-
-    private static MorphogenException removal() {
-        return FailureReason.SETTINGS_INVALID
-                .because("This machine has been removed from its party.")
-                .advising(
-                        "Its folder is of no further use. To add the machine again, use a new --folder and a new token.");
-    }
-
-    /** Makes a party of one machine the first member of itself, or gives its only member another name or address. */
-    public static void found(MemberFiles files, Member machine, RosterRecord party) throws IOException {
-        boolean isNew = !files.member().isMember();
-        Roster before = isNew ? new Roster(party) : files.member().read();
-        Member self = machine.toBuilder()
-                .setNumber(isNew ? 1 : entryOf(files.member()).getNumber())
-                .setCa(files.member().ca())
-                .setState(Member.State.ACTIVE)
-                .build();
-        files.member().issue(self);
-        EnsembleFolder zooKeeper = new EnsembleFolder(files.zooKeeper());
-        int number = zooKeeper.nextEnsemble(self, before.record().getEnsemble());
-        zooKeeper.found(self, number);
-        RosterStore.create(
-                files,
-                before.edit(next -> next.setEnsemble(number)
-                        .clearMembers()
-                        .addMembers(self)
-                        .clearTokens()
-                        .setJoinToken(RosterStore.token(files.joinToken()).orElseThrow())));
-    }
-
-    /** Fails with SETTINGS_INVALID unless this machine can open a member's ports. */
-    public static void requirePorts(Member machine) {
-        PortCheck.listen(machine).close();
-    }
-
     /** Writes ZooKeeper's settings. Call it before each start of that server. */
-    public synchronized void prepareZooKeeper() throws IOException {
-        if (ensembleFolder.needsFounding(roster(), self)) {
-            foundWithout(List.of());
-        }
-        Roster roster = roster();
-        files.member().writeBundle(roster);
-        ensembleFolder.prepare(roster, self, files.member(), zooKeeper, password);
-        startedEnsemble = roster.record().getEnsemble();
-        greet(next -> next.setAppliedRemovals(roster.record().getRemovedCount()));
+    public void prepareZooKeeper() throws IOException {
+        ensemble.prepare();
     }
 
-    private synchronized void foundWithout(List<Member> lost) throws IOException {
-        Roster next = roster();
-        for (Member machine : lost) {
-            next = next.without(machine);
-        }
-        int number = ensembleFolder.nextEnsemble(self, next.record().getEnsemble());
-        // The roster comes first: it shuts out the old voters, and tells the next start of a founding that a crash has
-        // interrupted.
-        store.adopt(next.edit(record -> record.setEnsemble(number))
-                .edit(self, entry -> entry.setState(Member.State.ACTIVE)));
-        ensembleFolder.found(self, number);
-    }
-
-    /** Whether ZooKeeper was started before another machine founded a new ensemble. */
-    boolean runsOldEnsemble() {
-        return startedEnsemble < roster().record().getEnsemble();
-    }
-
-    void refound(List<Member> lost) {
-        try {
-            servers.orElseThrow().restartZooKeeper(() -> foundWithout(lost));
-        } catch (IOException e) {
-            throw storageFailure(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw FailureReason.UNAVAILABLE.because("The party is stopping.");
-        }
+    LocalEnsemble ensemble() {
+        return ensemble;
     }
 
     /**
      * Opens the port for the other members, and begins to keep this machine in step with them.
      *
      * @param ownChanges puts this machine's memory and options into the roster; it is applied once
+     * @param publicCas the CAs of the members' public certificates, unless Java trusts them
      */
-    public void start(LocalServers local, UnaryOperator<Roster> ownChanges, Consumer<String> warnings)
+    public void start(
+            LocalServers local, UnaryOperator<Roster> ownChanges, Optional<Path> publicCas, Consumer<String> warnings)
             throws IOException {
         servers = Optional.of(local);
         Server server = GrpcServers.server(
-                        MemberPort.SUPERVISOR.of(self),
+                        MemberPort.SUPERVISOR.listenOf(self),
                         tls,
-                        List.of(new EnrolmentEndpoint(this::roster, this::update, InstantSource.system())),
+                        List.of(new EnrolmentEndpoint(
+                                this::roster,
+                                this::update,
+                                reminder -> reminders.orElseThrow().accept(reminder, roster()),
+                                InstantSource.system())),
                         List.of(new MemberEndpoint(this)),
                         Thread::startVirtualThread)
                 .start();
         parts.add(server, open -> GrpcServers.stop(open, INTERVAL));
         repeat("greetings", () -> peers.poll(roster(), self));
+        parts.add(PeriodicTask.start(
+                "search", MonotonicClock.SYSTEM, SEARCH_INTERVAL, () -> peers.search(roster(), self, publicCas)));
+        parts.add(
+                PeriodicTask.start("execution-clients", MonotonicClock.SYSTEM, SEARCH_INTERVAL, this::noteWhomItFeeds));
         publish(this::machines);
         repeat(
                 "member-upkeep",
@@ -231,6 +170,15 @@ public final class LocalMember implements AutoCloseable {
         // The coordinator's own setting holds, since an operator may run further nodes by hand.
         publish(() -> machines().toBuilder().clearReplicas().build());
         local.startCoordinator();
+    }
+
+    private void noteWhomItFeeds() {
+        boolean feeds = roster().coordinators().stream()
+                .flatMap(machine -> peers.of(machine).stream())
+                .map(Greeting::getEthereumHostsList)
+                .anyMatch(hosts ->
+                        !hosts.isEmpty() && hosts.stream().allMatch(host -> LocalAddresses.leadsTo(self, host)));
+        greet(next -> next.setFeedsOthers(feeds));
     }
 
     private void publish(Supplier<MachineList> list) {
@@ -260,28 +208,46 @@ public final class LocalMember implements AutoCloseable {
                         .isPresent()));
     }
 
-    /** Takes the newest roster, from ZooKeeper or else from a member, and a step towards its layout. Returns whether there is a quorum. */
-    boolean synchronize() throws IOException {
-        boolean hasQuorum = ensemble.hasQuorum();
-        store.adopt(peers.offers().choose(roster(), hasQuorum));
-        if (!hasQuorum || runsOldEnsemble()) {
-            layout = Optional.empty();
-            return false;
+    /** Takes what the other members' rosters and reminders tell. One thread calls this. */
+    void learn() throws IOException {
+        Optional<Roster> forgotten = reminders.flatMap(Reminders::take).filter(roster()::hasForgotten);
+        if (forgotten.isPresent()) {
+            ensemble.distrustRecords();
+            store.change(own -> RosterMerge.into(forgotten.get(), own));
         }
-        var _ = update(store.replacedTokens());
-        layout = Optional.of(ensemble.reconfigure(roster()));
-        return true;
+        store.change(own -> peers.offers().choose(own, ensemble.hasQuorum()));
+    }
+
+    /** Answers a member's greeting. */
+    Greeting answer(GreetRequest request) {
+        if (!roster().withMove(request.getCaller()).record().equals(roster().record())) {
+            change(own -> own.withMove(request.getCaller()));
+        }
+        Roster roster = store.written();
+        Greeting.Builder answer = greeting().toBuilder()
+                .setRosterSeal(reminders.orElseThrow().seal(roster.record().toByteString()));
+        boolean isNews = request.getRosterSha256().isEmpty()
+                ? roster.isNewerThan(request.getEnsemble(), request.getVersion())
+                : !request.getRosterSha256().equals(roster.sha256());
+        return isNews ? answer.setRoster(roster.record()).build() : answer.build();
     }
 
     /** Changes the roster for all members; fails with UNAVAILABLE without a quorum. */
     Roster update(UnaryOperator<Roster> change) {
-        Roster result = ensemble.update(roster(), change);
         try {
-            store.adopt(result);
+            return ensemble.update(change);
         } catch (IOException e) {
             throw storageFailure(e);
         }
-        return result;
+    }
+
+    /** Makes a change that needs no quorum, since the other members {@link RosterMerge merge} it. */
+    void change(UnaryOperator<Roster> change) {
+        try {
+            store.change(change);
+        } catch (IOException e) {
+            throw storageFailure(e);
+        }
     }
 
     private static MorphogenException storageFailure(IOException cause) {
@@ -307,11 +273,16 @@ public final class LocalMember implements AutoCloseable {
                 .build();
     }
 
-    /** Fails with SETTINGS_INVALID once this machine has been removed. */
+    /** Fails with SETTINGS_INVALID once this machine has been removed, or its member runs elsewhere. */
     public void requireMembership() throws IOException {
-        if (peers.reportRemoval() || !roster().has(self)) {
+        Optional<Member> entry = roster().withCa(self.getCa());
+        if (peers.reportRemoval() || entry.isEmpty()) {
             DurableFile.write(files.member().removed(), new byte[0]);
-            throw removal();
+            throw MemberEntry.removal();
+        }
+        if (peers.reportClone() || !Roster.isSamePlace(entry.get(), self)) {
+            DurableFile.write(files.member().superseded(), new byte[0]);
+            throw MemberEntry.superseded(files.member());
         }
     }
 
@@ -332,7 +303,7 @@ public final class LocalMember implements AutoCloseable {
     public AdminSettings admin() {
         Roster roster = roster();
         Stream<Member> leaving =
-                roster.members().stream().filter(Roster::isLeaving).filter(this::isPresent);
+                roster.members().stream().filter(Roster::isHandingOver).filter(this::isPresent);
         List<Endpoint> coordinators = Stream.concat(roster.coordinators().stream(), leaving)
                 .sorted(Comparator.comparing((Member machine) -> machine.getNumber() != self.getNumber())
                         .thenComparing(machine -> !isPresent(machine)))
@@ -355,24 +326,37 @@ public final class LocalMember implements AutoCloseable {
     }
 
     Greeting greeting() {
-        return Objects.requireNonNull(greeting.get()).toBuilder()
-                .setHasQuorum(ensemble.hasQuorum())
-                .build();
+        Greeting.Builder now = Objects.requireNonNull(greeting.get()).toBuilder()
+                .setNumber(self.getNumber())
+                .setInstance(Peers.INSTANCE);
+        ensemble.describe(now);
+        return now.build();
+    }
+
+    private SortedMap<Integer, Greeting> othersGreetings() {
+        SortedMap<Integer, Greeting> all = new TreeMap<>();
+        roster().others(self)
+                .forEach(machine -> peers.of(machine).ifPresent(last -> all.put(machine.getNumber(), last)));
+        return all;
     }
 
     /** Returns by number what the members that are not away have said, this one included. */
     public SortedMap<Integer, Greeting> greetings() {
-        SortedMap<Integer, Greeting> all = new TreeMap<>(Map.of(self.getNumber(), greeting()));
-        roster().members().forEach(machine -> peers.of(machine).ifPresent(last -> all.put(machine.getNumber(), last)));
+        SortedMap<Integer, Greeting> all = othersGreetings();
+        all.put(self.getNumber(), greeting());
         return all;
     }
 
     Observation observation() {
-        return new Observation(roster(), greetings(), layout, status, nodes);
+        return new Observation(roster(), greetings(), ensemble.layout(), status, nodes);
     }
 
     public MachineList machines() {
-        return new MachineReport(observation()).list();
+        Observation party = observation();
+        return new MachineReport(party)
+                .list().toBuilder()
+                        .addAllProblems(splits.problems(party, peers::refuses))
+                        .build();
     }
 
     /** Whether a stop of this machine now would fail lookups, although other machines that run are about to prevent that. */

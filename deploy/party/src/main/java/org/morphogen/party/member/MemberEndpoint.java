@@ -2,6 +2,7 @@ package org.morphogen.party.member;
 
 import io.grpc.stub.StreamObserver;
 import java.util.List;
+import java.util.stream.Stream;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.GreetRequest;
@@ -16,6 +17,10 @@ import org.morphogen.protocol.v1.RefoundRequest;
 import org.morphogen.protocol.v1.RefoundResponse;
 import org.morphogen.protocol.v1.RemoveRequest;
 import org.morphogen.protocol.v1.RemoveResponse;
+import org.morphogen.protocol.v1.RosterRecord;
+import org.morphogen.protocol.v1.SuspendRequest;
+import org.morphogen.protocol.v1.VoidTokensRequest;
+import org.morphogen.protocol.v1.VoidTokensResponse;
 
 /** Answers the other members' greetings, and the administrators' commands about machines. */
 final class MemberEndpoint extends MemberServiceGrpc.MemberServiceImplBase {
@@ -28,17 +33,12 @@ final class MemberEndpoint extends MemberServiceGrpc.MemberServiceImplBase {
 
     @Override
     public void greet(GreetRequest request, StreamObserver<Greeting> reply) {
-        Roster roster = local.roster();
-        Greeting.Builder greeting = local.greeting().toBuilder();
-        if (roster.isNewerThan(request.getEnsemble(), request.getVersion())) {
-            greeting.setRoster(roster.record());
-        }
-        send(greeting.build(), reply);
+        send(local.answer(request), reply);
     }
 
     @Override
     public void machines(MachinesRequest request, StreamObserver<MachineList> reply) {
-        send(new MachineReport(local.observation()).list(), reply);
+        send(local.machines(), reply);
     }
 
     @Override
@@ -47,15 +47,47 @@ final class MemberEndpoint extends MemberServiceGrpc.MemberServiceImplBase {
     }
 
     @Override
+    public void voidTokens(VoidTokensRequest request, StreamObserver<VoidTokensResponse> reply) {
+        var _ = local.update(roster -> roster.edit(RosterRecord.Builder::clearTokens));
+        send(VoidTokensResponse.getDefaultInstance(), reply);
+    }
+
+    @Override
+    public void suspend(SuspendRequest request, StreamObserver<RemoveResponse> reply) {
+        Member machine = named(request.getMachine());
+        if (!local.roster().has(machine) || (Roster.isLeaving(machine) && !request.getUndo())) {
+            throw FailureReason.REQUEST_INVALID.because(machine.getName() + " has been removed, or is being removed.");
+        }
+        if (request.getUndo()) {
+            if (local.observation().isAway(machine)) {
+                throw FailureReason.REQUEST_INVALID.because(machine.getName() + " does not answer. Start it first.");
+            }
+            var _ = local.update(roster -> roster.inService(machine));
+        } else if (!Roster.isSuspended(machine)) {
+            new Removals(local.observation()).requireOthersPresent(List.of(machine), false);
+            var _ = local.update(Removals.suspend(machine));
+        }
+        Member now = named(request.getMachine());
+        String waiting = now.getState() == Member.State.SUSPENDING
+                ? new Removals(local.observation()).obstacle(now).orElse("The members are taking it out of service.")
+                : "";
+        send(
+                RemoveResponse.newBuilder()
+                        .setNodeId(Roster.nodeId(machine))
+                        .setWaiting(waiting)
+                        .build(),
+                reply);
+    }
+
+    @Override
     public void remove(RemoveRequest request, StreamObserver<RemoveResponse> reply) {
         Member machine = other(request.getMachine());
-        boolean hasBegun = !local.roster().has(machine)
-                || (Roster.isLeaving(machine) && (!request.getForce() || machine.getState() == Member.State.ABANDONED));
+        List<Member> named = Stream.concat(
+                        Stream.of(machine), request.getTogetherList().stream().map(this::other))
+                .toList();
         RemoveResponse.Builder response = RemoveResponse.newBuilder().setNodeId(Roster.nodeId(machine));
         try {
-            if (!hasBegun) {
-                var _ = local.update(Removals.begin(machine, request.getForce()));
-            }
+            begin(named, request.getForce());
             response.setWaiting(
                     new Removals(local.observation()).progress(machine).orElse(""));
         } catch (MorphogenException e) {
@@ -66,44 +98,56 @@ final class MemberEndpoint extends MemberServiceGrpc.MemberServiceImplBase {
             response.setWaiting(
                     "The removal cannot begin until ZooKeeper has a quorum. If its machines are lost for good, press Ctrl-C and add --refound.");
         }
+        if (local.roster().freedNames().contains(machine.getName())) {
+            response.setFreedName(machine.getName());
+        }
         send(response.build(), reply);
+    }
+
+    private void begin(List<Member> named, boolean force) {
+        Observation party = local.observation();
+        List<Member> staying = named.stream()
+                .filter(machine -> party.roster().has(machine) && (force || !Roster.isLeaving(machine)))
+                .toList();
+        if (staying.isEmpty()) {
+            return;
+        }
+        new Removals(party).requireOthersPresent(named, force);
+        if (force) {
+            local.change(Removals.force(staying));
+        } else {
+            local.ensemble().confirm();
+            var _ = local.update(Removals.begin(staying));
+        }
     }
 
     @Override
     public void refound(RefoundRequest request, StreamObserver<RefoundResponse> reply) {
         List<Member> lost = request.getLostList().stream().map(this::other).toList();
         Observation party = local.observation();
-        boolean isRepeated = !lost.isEmpty()
-                && lost.stream().noneMatch(party.roster()::has)
-                && party.layout().isPresent();
-        if (!isRepeated) {
-            requireNoOtherQuorum(party, lost);
-            local.refound(lost);
+        if (lost.isEmpty() || lost.stream().anyMatch(party.roster()::has)) {
+            if (party.greetings().values().stream().anyMatch(Greeting::getHasQuorum)) {
+                throw FailureReason.REQUEST_INVALID.because("ZooKeeper has a quorum. Leave out --refound.");
+            }
+            lost.stream().filter(machine -> !party.isAway(machine)).findFirst().ifPresent(machine -> {
+                throw FailureReason.REQUEST_INVALID.because(
+                        machine.getName() + " answers, so it is not lost. Stop it first, or leave it out.");
+            });
+            new Removals(party).requireOthersPresent(lost, true);
+            local.change(Removals.force(lost));
         }
         send(RefoundResponse.getDefaultInstance(), reply);
     }
 
-    /** A machine that is away and not removed could come back, and form the old quorum. */
-    private void requireNoOtherQuorum(Observation party, List<Member> lost) {
-        if (party.greetings().values().stream().anyMatch(Greeting::getHasQuorum)) {
-            throw FailureReason.REQUEST_INVALID.because("ZooKeeper has a quorum. Leave out --refound.");
-        }
-        for (Member machine : party.roster().members()) {
-            boolean isNamed = lost.stream().anyMatch(named -> named.getNumber() == machine.getNumber());
-            if (party.isAway(machine) != isNamed) {
-                throw FailureReason.REQUEST_INVALID.because(machine.getName()
-                        + (isNamed
-                                ? " answers, so it is not lost. Stop it first, or leave it out."
-                                : " does not answer either. Start it, or name it too."));
-            }
-        }
-    }
-
-    private Member other(String name) {
-        Member machine = local.roster()
+    private Member named(String name) {
+        return local.roster()
                 .named(name)
                 .orElseThrow(() -> FailureReason.REQUEST_INVALID.because(
                         "The party has no such machine. 'morphogen admin machines' lists them."));
+    }
+
+    private Member other(String name) {
+        Member machine = named(name);
         if (machine.getNumber() == local.self().getNumber()) {
             throw FailureReason.REQUEST_INVALID.because(
                     machine.getName() + " is this machine. Run the command on one that stays.");

@@ -134,6 +134,24 @@ public record MemberFolder(Path root) {
         return root.resolve("machine.pem");
     }
 
+    Path caCertificate() {
+        return root.resolve("authority.pem");
+    }
+
+    Path caKey() {
+        return root.resolve("authority.key");
+    }
+
+    /** Returns the file with the last roster that another member has sealed. */
+    Path reminder(Member other) {
+        return root.resolve("reminder-" + other.getNumber());
+    }
+
+    /** Returns the empty file that marks a folder as a copy, whose member runs elsewhere. */
+    Path superseded() {
+        return root.resolve("superseded");
+    }
+
     /** Returns the file with the CAs of all members. */
     public Path bundle() {
         return root.resolve("members.pem");

@@ -6,31 +6,29 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.morphogen.protocol.v1.Greeting;
 import org.morphogen.protocol.v1.Member;
 import org.morphogen.protocol.v1.NodeInfo;
+import org.morphogen.protocol.v1.PartyStatus;
 
 /**
  * Decides what a member does next. Pure: the components are all that it remembers.
  *
- * @param quorumNanos when its ZooKeeper last lacked nothing that another machine's had
- * @param snapshotNanos the same for its coordinator
+ * @param snapshotNanos when its coordinator last lacked nothing that another machine's had
  * @param drained the drains of this term. Each enters the audit log, and a node that is away never shows that it is drained
  */
-record MemberPolicy(Member self, long quorumNanos, long snapshotNanos, List<Drain> drained) {
+record MemberPolicy(Member self, long snapshotNanos, List<Drain> drained) {
 
-    /** How long a server may lack what another machine's has, before it is restarted. */
+    /** How long a coordinator may lack what another machine's has, before it is restarted. */
     private static final Duration STUCK = Duration.ofMinutes(1);
 
     enum Step {
-        RESTART_ZOOKEEPER,
         START_COORDINATOR,
         RESTART_COORDINATOR
     }
 
     record Decision(List<Step> steps, MemberPolicy next) {}
 
-    record Drain(String term, String nodeId) {}
+    record Drain(String term, String nodeId, boolean undo) {}
 
     /** Returns the change by which a machine that has reached ZooKeeper begins to count. */
     UnaryOperator<Roster> arrival(UnaryOperator<Roster> ownChanges) {
@@ -50,19 +48,12 @@ record MemberPolicy(Member self, long quorumNanos, long snapshotNanos, List<Drai
                 roster.edit(next -> next.setPublished(true).setRowBytes(servedBytes.orElse(next.getRowBytes())));
     }
 
-    Decision next(Observation party, boolean runsOldEnsemble, long nanos) {
+    Decision next(Observation party, long nanos) {
         if (!party.roster().has(self)) {
             return new Decision(List.of(), this);
         }
         List<Step> steps = new ArrayList<>();
-        boolean lacksQuorum =
-                party.greeting(self).filter(Greeting::getHasQuorum).isEmpty()
-                        && party.greetings().values().stream().anyMatch(Greeting::getHasQuorum);
-        long quorum = lacksQuorum ? quorumNanos : nanos;
-        if (new Removals(party).isTurnToRestart(self) || runsOldEnsemble || nanos - quorum >= STUCK.toNanos()) {
-            quorum = nanos;
-            steps.add(Step.RESTART_ZOOKEEPER);
-        }
+
         if (runsCoordinator(party.roster())) {
             steps.add(Step.START_COORDINATOR);
         }
@@ -75,13 +66,13 @@ record MemberPolicy(Member self, long quorumNanos, long snapshotNanos, List<Drai
             snapshot = nanos;
             steps.add(Step.RESTART_COORDINATOR);
         }
-        return new Decision(List.copyOf(steps), new MemberPolicy(self, quorum, snapshot, drained));
+        return new Decision(List.copyOf(steps), new MemberPolicy(self, snapshot, drained));
     }
 
     /** Until the first publication, only the machine that has the snapshot may lead. */
     private boolean runsCoordinator(Roster roster) {
         Stream<Member> leaving =
-                roster.members().stream().limit(Roster.COORDINATORS).filter(Roster::isLeaving);
+                roster.members().stream().limit(Roster.COORDINATORS).filter(Roster::isHandingOver);
         return (roster.record().getPublished()
                         ? Stream.concat(roster.coordinators().stream(), leaving)
                         : roster.members().stream().limit(1))
@@ -90,25 +81,40 @@ record MemberPolicy(Member self, long quorumNanos, long snapshotNanos, List<Drai
 
     /** Others take over from a drained node at once, and from one that is merely away only after {@code healAfter}. */
     List<Drain> drains(Observation party) {
-        return party.status().filter(_ -> party.leads(self)).stream()
-                .flatMap(status -> Stream.concat(
-                                party.roster().members().stream().filter(Roster::isLeaving),
-                                party.roster().record().getRemovedList().stream())
-                        .flatMap(machine -> party.node(machine).stream())
-                        .filter(node ->
-                                node.getState() != NodeInfo.State.DRAINING && node.getState() != NodeInfo.State.DRAINED)
-                        .map(node ->
-                                new Drain(status.getView().getClusterId() + " " + status.getTerm(), node.getNodeId())))
-                .filter(drain -> !drained.contains(drain))
-                .toList();
+        if (!party.leads(self)) {
+            return List.of();
+        }
+        PartyStatus status = party.status().orElseThrow();
+        String term = status.getView().getClusterId() + " " + status.getTerm();
+        Roster roster = party.roster();
+        Stream<Drain> drains = Stream.concat(
+                        roster.members().stream()
+                                .filter(machine -> Roster.isLeaving(machine) || Roster.isSuspended(machine)),
+                        roster.record().getRemovedList().stream())
+                .flatMap(machine -> party.node(machine).stream())
+                .filter(node -> node.getState() != NodeInfo.State.DRAINING && node.getState() != NodeInfo.State.DRAINED)
+                .map(node -> new Drain(term, node.getNodeId(), false))
+                .filter(drain -> !drained.contains(drain));
+        Stream<Drain> returns = roster.active().stream()
+                .filter(Member::getUndrain)
+                .flatMap(machine -> party.node(machine).stream())
+                .filter(node -> node.getState() != NodeInfo.State.GONE)
+                .map(node -> new Drain(term, node.getNodeId(), true));
+        return Stream.concat(drains, returns).toList();
+    }
+
+    /** Returns the change that follows the end of a drain. */
+    static UnaryOperator<Roster> undrained(Drain done) {
+        return roster -> roster.named(done.nodeId())
+                .map(machine -> roster.edit(machine, Member.Builder::clearUndrain))
+                .orElse(roster);
     }
 
     MemberPolicy after(Drain done) {
-        Stream<Drain> earlier = drained.stream().filter(drain -> drain.term().equals(done.term()));
+        Stream<Drain> earlier = drained.stream()
+                .filter(drain ->
+                        drain.term().equals(done.term()) && !drain.nodeId().equals(done.nodeId()));
         return new MemberPolicy(
-                self,
-                quorumNanos,
-                snapshotNanos,
-                Stream.concat(earlier, Stream.of(done)).toList());
+                self, snapshotNanos, Stream.concat(earlier, Stream.of(done)).toList());
     }
 }

@@ -20,4 +20,13 @@ public enum MemberPort {
     public Endpoint of(Member machine) {
         return new Endpoint(machine.getHost(), machine.getFirstPort() + offset);
     }
+
+    /** Returns where the machine itself listens. */
+    public Endpoint listenOf(Member machine) {
+        return machine.getMapped()
+                ? new Endpoint(
+                        machine.getHost().contains(":") ? "::" : "0.0.0.0",
+                        of(machine).port())
+                : of(machine);
+    }
 }

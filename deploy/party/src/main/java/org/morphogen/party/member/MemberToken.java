@@ -104,8 +104,9 @@ public final class MemberToken {
         IssuedToken issued = roster.record().getTokensList().stream()
                 .filter(token -> token.getSecretSha256().equals(digest))
                 .findFirst()
-                .orElseThrow(() -> FailureReason.NOT_ALLOWED.because(
-                        "The party does not know this member token. Removing a machine voids all tokens."));
+                .orElseThrow(
+                        () -> FailureReason.NOT_ALLOWED.because(
+                                "The party does not know this member token. Removing a machine voids all tokens, and so does 'admin token --void'."));
         if (issued.getExpires() <= now.getEpochSecond()) {
             throw FailureReason.NOT_ALLOWED.because(
                     "The member token expired at " + Instant.ofEpochSecond(issued.getExpires()) + ".");

@@ -45,12 +45,14 @@ final class MemberUpkeep {
         this.warnings = warnings;
         this.clock = clock;
         this.renewalNanos = clock.nanos();
-        this.policy = new MemberPolicy(local.self(), renewalNanos, renewalNanos, List.of());
+        this.policy = new MemberPolicy(local.self(), renewalNanos, List.of());
     }
 
     /** No part may wait for another, since each has failures of its own. */
     void step() throws InterruptedException {
         attempt(this::renewCertificate);
+        attempt(local::learn);
+        attempt(this::keepZooKeeper);
         attempt(this::keepRoster);
         attempt(this::keepServers);
         attempt(this::drain);
@@ -80,8 +82,15 @@ final class MemberUpkeep {
         }
     }
 
+    private void keepZooKeeper() throws IOException, InterruptedException {
+        if (local.roster().has(local.self())) {
+            boolean isTurn = new Removals(local.observation()).isTurnToRestart(local.self());
+            local.ensemble().keep(servers, isTurn, clock.nanos(), warnings);
+        }
+    }
+
     private void keepRoster() throws IOException {
-        if (!local.synchronize()) {
+        if (!local.ensemble().synchronize()) {
             return;
         }
         ownChanges.map(policy::arrival).ifPresent(local::update);
@@ -95,11 +104,10 @@ final class MemberUpkeep {
     }
 
     private void keepServers() throws IOException, InterruptedException {
-        MemberPolicy.Decision decision = policy.next(local.observation(), local.runsOldEnsemble(), clock.nanos());
+        MemberPolicy.Decision decision = policy.next(local.observation(), clock.nanos());
         policy = decision.next();
         for (MemberPolicy.Step step : decision.steps()) {
             switch (step) {
-                case RESTART_ZOOKEEPER -> servers.restartZooKeeper(() -> {});
                 case START_COORDINATOR -> servers.startCoordinator();
                 case RESTART_COORDINATOR -> servers.restartCoordinator();
             }
@@ -110,9 +118,14 @@ final class MemberUpkeep {
         for (MemberPolicy.Drain drain : policy.drains(local.observation())) {
             AdminSettings admin = local.admin();
             var _ = new AdminClient(admin.coordinators(), admin.tls(), CALL_TIMEOUT)
-                    .askLeader(leader -> leader.drain(
-                            DrainRequest.newBuilder().setNodeId(drain.nodeId()).build()));
+                    .askLeader(leader -> leader.drain(DrainRequest.newBuilder()
+                            .setNodeId(drain.nodeId())
+                            .setUndo(drain.undo())
+                            .build()));
             policy = policy.after(drain);
+            if (drain.undo()) {
+                var _ = local.update(MemberPolicy.undrained(drain));
+            }
         }
     }
 }

@@ -11,6 +11,7 @@ import org.morphogen.protocol.v1.Member;
 import org.morphogen.protocol.v1.NodeInfo;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.Replica;
+import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.protocol.v1.Shard;
 
 /**
@@ -54,6 +55,24 @@ record Observation(
         return layout.filter(now ->
                         now.votes().equals(EnsembleLayout.wantedBy(roster).votes()))
                 .isPresent();
+    }
+
+    /** Returns the earlier generations that clients may still ask this machine for. */
+    List<ServedGeneration> earlierOn(Member machine) {
+        return status.stream()
+                .flatMap(now -> now.getView().getEarlierList().stream())
+                .filter(generation -> holds(generation, machine))
+                .toList();
+    }
+
+    boolean serves(Member machine) {
+        return status.filter(now -> holds(now.getView().getServing(), machine)).isPresent();
+    }
+
+    private static boolean holds(ServedGeneration generation, Member machine) {
+        return generation.getShardsList().stream()
+                .flatMap(shard -> shard.getReplicasList().stream())
+                .anyMatch(replica -> replica.getNodeId().equals(Roster.nodeId(machine)));
     }
 
     /** Whether each served shard has at least this many replicas that answer on these machines. */

@@ -1,11 +1,15 @@
 package org.morphogen.party.member;
 
+import com.google.common.base.Stopwatch;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -22,6 +26,8 @@ import org.morphogen.transport.Endpoint;
 final class PortCheck {
 
     private static final int TIMEOUT_MILLIS = 3_000;
+    private static final Duration BETWEEN_GREETINGS = Duration.ofSeconds(5);
+    private static final int TLS_HANDSHAKE = 0x16;
 
     private PortCheck() {}
 
@@ -29,7 +35,7 @@ final class PortCheck {
     static ClosingStack listen(Member self) {
         ClosingStack sockets = new ClosingStack(_ -> {});
         for (MemberPort port : MemberPort.values()) {
-            Endpoint at = port.of(self);
+            Endpoint at = port.listenOf(self);
             try {
                 ServerSocket socket = sockets.add(new ServerSocket());
                 socket.setReuseAddress(true);
@@ -40,10 +46,33 @@ final class PortCheck {
                         .because("Cannot listen on " + at + " for the party's other machines: " + e.getMessage() + ".")
                         .advising(
                                 "A member needs the twelve ports from " + self.getFirstPort()
-                                        + " on, at an address of its own machine. Correct --member-address, or move the ports with --private-ports or a trial's --listen.");
+                                        + " on, at an address of its own machine. Correct --member-address, add --member-nat if they are mapped to it, or move the ports with --private-ports or a trial's --listen.");
             }
         }
         return sockets;
+    }
+
+    /** Returns who calls this machine's supervisor by TLS. Members greet each other every few seconds, also one that is away. */
+    static Optional<String> awaitGreeting(Member self) throws IOException {
+        Endpoint at = MemberPort.SUPERVISOR.listenOf(self);
+        Stopwatch time = Stopwatch.createStarted();
+        try (ServerSocket port = new ServerSocket()) {
+            port.setReuseAddress(true);
+            port.bind(new InetSocketAddress(at.host(), at.port()));
+            while (time.elapsed().compareTo(BETWEEN_GREETINGS) < 0) {
+                port.setSoTimeout((int)
+                        Math.max(1, BETWEEN_GREETINGS.minus(time.elapsed()).toMillis()));
+                try (Socket caller = port.accept()) {
+                    caller.setSoTimeout(TIMEOUT_MILLIS);
+                    if (caller.getInputStream().read() == TLS_HANDSHAKE) {
+                        return Optional.of(caller.getInetAddress().getHostAddress());
+                    }
+                } catch (SocketTimeoutException | SocketException _) {
+                    // Nobody has called, or only a check of the port.
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     /** Fails with SETTINGS_INVALID unless all ports of a machine that {@link #listen}s can be reached. */

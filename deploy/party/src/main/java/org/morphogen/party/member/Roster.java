@@ -1,6 +1,7 @@
 package org.morphogen.party.member;
 
 import com.google.protobuf.ByteString;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -62,14 +63,30 @@ public final class Roster {
     /** Returns the ids of the nodes that may hold rows, and have not been given up. */
     public List<String> nodeIds() {
         return members().stream()
-                .filter(machine ->
-                        machine.getState() == Member.State.ACTIVE || machine.getState() == Member.State.LEAVING)
+                .filter(machine -> machine.getState() == Member.State.ACTIVE
+                        || machine.getState() == Member.State.LEAVING
+                        || machine.getState() == Member.State.SUSPENDING)
                 .map(Roster::nodeId)
                 .toList();
     }
 
     static boolean isLeaving(Member machine) {
         return machine.getState() == Member.State.LEAVING || machine.getState() == Member.State.ABANDONED;
+    }
+
+    /** Whether a machine is still handing its rows and its roles over. */
+    static boolean isHandingOver(Member machine) {
+        return isLeaving(machine) || machine.getState() == Member.State.SUSPENDING;
+    }
+
+    static boolean isSuspended(Member machine) {
+        return machine.getState() == Member.State.SUSPENDING || machine.getState() == Member.State.SUSPENDED;
+    }
+
+    List<Member> others(Member self) {
+        return members().stream()
+                .filter(machine -> machine.getNumber() != self.getNumber())
+                .toList();
     }
 
     List<Member> coordinators() {
@@ -106,6 +123,69 @@ public final class Roster {
         return withCa(machine.getCa()).isPresent();
     }
 
+    /** Returns the public names of removed machines that no member has now. */
+    List<String> freedNames() {
+        return record.getRemovedList().stream()
+                .map(Member::getName)
+                .distinct()
+                .filter(name -> members().stream()
+                        .noneMatch(machine -> machine.getName().equals(name)))
+                .toList();
+    }
+
+    boolean hasRemoved(int number) {
+        return record.getRemovedList().stream().anyMatch(gone -> gone.getNumber() == number);
+    }
+
+    /** Whether this roster has never heard of a machine, and has not given its number to another. */
+    boolean lacks(Member machine) {
+        return !hasRemoved(machine.getNumber())
+                && members().stream().noneMatch(known -> known.getNumber() == machine.getNumber());
+    }
+
+    /** Whether a roster that this machine once had has a member which this one lacks. */
+    boolean hasForgotten(Roster later) {
+        return later.members().stream().anyMatch(this::lacks);
+    }
+
+    /** Whether a member has another address here than in an earlier roster. */
+    boolean hasMovedSince(Roster earlier) {
+        return members().stream()
+                .anyMatch(machine -> machine.getMoves() > 0
+                        && earlier.withCa(machine.getCa())
+                                .filter(before -> !isAt(before, machine))
+                                .isPresent());
+    }
+
+    /** Takes a member's name and address from this entry, if that has the later move. Two copies of a folder may have equally many. */
+    Roster withMove(Member moved) {
+        Comparator<Member> byMove = Comparator.comparingInt(Member::getMoves)
+                .thenComparing(Member::getHost)
+                .thenComparingInt(Member::getFirstPort)
+                .thenComparing(Member::getName);
+        return withCa(moved.getCa())
+                .filter(known -> byMove.compare(moved, known) > 0)
+                .map(known -> edit(
+                        known,
+                        entry -> entry.setMoves(moved.getMoves())
+                                .setName(moved.getName())
+                                .setHost(moved.getHost())
+                                .setFirstPort(moved.getFirstPort())
+                                .setMapped(moved.getMapped())
+                                .clearFormerNames()
+                                .addAllFormerNames(moved.getFormerNamesList())))
+                .orElse(this);
+    }
+
+    /** Whether two entries have the same name and address. */
+    public static boolean isSamePlace(Member one, Member other) {
+        return isAt(one, other) && one.getName().equals(other.getName()) && one.getMapped() == other.getMapped();
+    }
+
+    ByteString sha256() {
+        return MemberToken.sha256(record.toByteString());
+    }
+
     /** Returns the coordinators' public names as one list. */
     public String name() {
         return coordinators().stream().map(Member::getName).collect(Collectors.joining(","));
@@ -119,7 +199,11 @@ public final class Roster {
 
     /** Whether the active members have memory for this many replicas of the state and its growth. */
     public boolean holds(int replicas) {
-        long bytes = Math.max(1, (long) (record.getRowBytes() * GROWTH));
+        return holds(replicas, GROWTH);
+    }
+
+    boolean holds(int replicas, double growth) {
+        long bytes = Math.max(1, (long) (record.getRowBytes() * growth));
         // A machine holds no chunk twice.
         return active().stream()
                         .mapToLong(machine -> Math.min(machine.getRoomBytes(), bytes))
@@ -152,7 +236,7 @@ public final class Roster {
     Roster enrol(Member machine) {
         Optional<Member> known = withCa(machine.getCa());
         if (known.isPresent()) {
-            if (!isAt(known.get(), machine) || !known.get().getName().equals(machine.getName())) {
+            if (!isSamePlace(known.get(), machine)) {
                 throw refusal(
                         "This folder has already enrolled as " + known.get().getName() + ".", "Use a new --folder.");
             }
@@ -170,7 +254,11 @@ public final class Roster {
                                 + "' on a member.");
             }
         }
-        int number = members().size() + record.getRemovedCount() + 1;
+        int number = Stream.concat(members().stream(), record.getRemovedList().stream())
+                        .mapToInt(Member::getNumber)
+                        .max()
+                        .orElse(0)
+                + 1;
         if (number > MAX_NUMBER) {
             throw refusal(
                     "The party has enrolled " + MAX_NUMBER + " machines, which is the limit.", "Set up a new party.");
@@ -188,17 +276,27 @@ public final class Roster {
         return FailureReason.REQUEST_INVALID.because(cause + " " + remedy);
     }
 
-    /** Also voids the member tokens, which that machine may have. */
+    /** Also voids the member tokens, which that machine may have. If it was the last one in service, another takes its place. */
     Roster without(Member machine) {
-        List<Member> staying = members().stream()
-                .filter(other -> other.getNumber() != machine.getNumber())
-                .toList();
-        return has(machine)
-                ? edit(next -> next.clearMembers()
-                        .addAllMembers(staying)
-                        .addRemoved(machine)
-                        .clearTokens())
-                : this;
+        if (!has(machine) && !lacks(machine)) {
+            return this;
+        }
+        Roster next = edit(rest -> rest.clearMembers()
+                .addAllMembers(others(machine))
+                .addRemoved(machine)
+                .clearTokens());
+        return next.active().isEmpty() && !next.members().isEmpty()
+                ? next.inService(next.members().getFirst())
+                : next;
+    }
+
+    /** Ends a machine's suspension, or its removal. */
+    Roster inService(Member machine) {
+        return edit(machine, entry -> {
+            if (entry.getState() != Member.State.ACTIVE) {
+                entry.setUndrain(entry.getState() != Member.State.ENROLLED).setState(Member.State.ACTIVE);
+            }
+        });
     }
 
     /** Omits the secrets. */

@@ -16,7 +16,7 @@ final class RosterStore {
     private volatile Roster current;
 
     /** What the files hold, which is older while the disk is full. */
-    private Roster written;
+    private volatile Roster written;
 
     RosterStore(MemberFiles files) throws IOException {
         this(files, files.member().read());
@@ -40,17 +40,24 @@ final class RosterStore {
         return current;
     }
 
+    /** Returns the roster whose CAs this machine's servers have. Only its secrets may be given to a caller. */
+    Roster written() {
+        return written;
+    }
+
     /** Changes a roster that no other machine has, in memory alone. */
     synchronized void amend(UnaryOperator<Roster> change) {
         current = change.apply(current);
     }
 
-    /** Takes a roster if it is newer. It comes into force even if the disk is full, and the next call tries the files again. */
+    /** Merges a roster into this one. That comes into force even if the disk is full, and the next call tries the files again. */
     synchronized void adopt(Roster offered) throws IOException {
-        if (offered.isNewerThan(current)) {
-            current = offered;
-        }
-        if (current.isNewerThan(written)) {
+        change(own -> RosterMerge.of(own, offered));
+    }
+
+    synchronized void change(UnaryOperator<Roster> change) throws IOException {
+        current = change.apply(current);
+        if (!current.record().equals(written.record())) {
             writeTokens(files, written.record(), current.record());
             files.member().write(current);
             written = current;

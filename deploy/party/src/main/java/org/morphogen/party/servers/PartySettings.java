@@ -210,8 +210,11 @@ public record PartySettings(
     private ObjectNode server(MemberPort own, Port http, Port clients, Port web) {
         ObjectNode settings = YAML.createObjectNode()
                 .put("party", party)
-                .put("listen", own.of(self).toString())
+                .put("listen", own.listenOf(self).toString())
                 .put("httpListen", at(http));
+        if (self.getMapped()) {
+            settings.put("advertise", own.of(self).toString());
+        }
         putTls(settings, tls);
         putTlsFile(settings, "members", tls.members());
         settings.putObject("zookeeper").putArray("servers").add(at(Port.ZOOKEEPER));

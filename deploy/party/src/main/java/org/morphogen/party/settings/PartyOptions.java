@@ -135,9 +135,16 @@ public final class PartyOptions {
     @Option(
             names = "--member-address",
             paramLabel = "HOST",
-            description = "This machine's address for the party's other machines. On the first machine, it lets others"
-                    + " be added. Default with --member-of: the address that leads to the party.")
+            description =
+                    "This machine's address for the party's other machines; a new one moves it. On the first machine, it lets others"
+                            + " be added. Default with --member-of: the address that leads to the party.")
     private Optional<String> memberAddress = Optional.empty();
+
+    @Option(
+            names = "--member-nat",
+            description =
+                    "That address is not this machine's own: NAT or a container maps its ports, with the same numbers, to this machine.")
+    private boolean memberNat;
 
     @Option(
             names = "--member-of",
@@ -241,6 +248,10 @@ public final class PartyOptions {
                 "--member-of cannot be used with --state or --join.",
                 "A further machine gets the rows from its own party. Only the first machine builds or joins.");
         require(
+                !memberNat || memberAddress.isPresent(),
+                "--member-nat needs --member-address.",
+                "Give the address at which the other machines reach this one.");
+        require(
                 memberTokenFile.isEmpty() || memberOf.isPresent(),
                 "--member-token-file needs --member-of.",
                 "Name a machine of your party.");
@@ -297,7 +308,14 @@ public final class PartyOptions {
     }
 
     public boolean sets(String key) {
-        return settings.stream().anyMatch(setting -> setting.startsWith(key + "="));
+        return setting(key).isPresent();
+    }
+
+    public Optional<String> setting(String key) {
+        return settings.stream()
+                .filter(setting -> setting.startsWith(key + "="))
+                .findFirst()
+                .map(setting -> setting.substring(key.length() + 1));
     }
 
     /** Returns the options that further machines take over. */
@@ -441,6 +459,10 @@ public final class PartyOptions {
 
     public Optional<String> memberAddress() {
         return memberAddress;
+    }
+
+    public boolean memberNat() {
+        return memberNat;
     }
 
     public Optional<Path> memberTokenFile() {

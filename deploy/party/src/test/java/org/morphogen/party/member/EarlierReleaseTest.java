@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Properties;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,7 +39,7 @@ class EarlierReleaseTest {
             Path root = folder.resolve("member-" + number);
             MemberFolder files = new MemberFolder(root.resolve("member"));
             Roster roster = files.read();
-            Member self = LocalMember.entryOf(files);
+            Member self = MemberEntry.of(files);
 
             assertThat(self.getNumber()).isEqualTo(number);
             assertThat(roster.name()).isEqualTo("127.0.0.1:7400,127.0.0.1:7500,127.0.0.1:7600");
@@ -73,9 +74,11 @@ class EarlierReleaseTest {
     private static void requireSameEnsemble(Path data, MemberFolder files, Roster roster, Member self)
             throws IOException {
         EnsembleFolder ensemble = new EnsembleFolder(data);
-        assertThat(ensemble.needsFounding(roster, self)).isFalse();
-
-        ensemble.prepare(roster, self, files, new Endpoint("127.0.0.1", 1), "password");
+        EnsembleSurvey survey = new EnsembleSurvey(roster, self, ensemble.facts(false), false, Map.of());
+        EnsemblePolicy policy = EnsemblePolicy.beforeStart(roster).start(survey);
+        assertThat(EnsemblePolicy.foundsAtStart(survey)).isFalse();
+        assertThat(policy.mode()).isEqualTo(EnsemblePolicy.Mode.CONNECTED);
+        ensemble.prepare(survey, policy, files, new Endpoint("127.0.0.1", 1), "password");
 
         Properties settings = new Properties();
         try (InputStream in = Files.newInputStream(data.resolve("zoo.cfg"))) {

@@ -56,7 +56,7 @@ class EnrolmentTest {
         roster.set(token.addTo(alone));
         election = parts.add(
                 new ServerSocket(MemberPort.ELECTION.of(issuer).port(), 50, InetAddress.getLoopbackAddress()));
-        EnrolmentEndpoint endpoint = new EnrolmentEndpoint(roster::get, roster::updateAndGet, () -> now);
+        EnrolmentEndpoint endpoint = new EnrolmentEndpoint(roster::get, roster::updateAndGet, _ -> {}, () -> now);
         parts.add(
                 GrpcServers.server(
                                 MemberPort.SUPERVISOR.of(issuer),
@@ -86,7 +86,7 @@ class EnrolmentTest {
         assertThat(roster.get().members())
                 .extracting(Member::getName)
                 .containsExactly(issuer.getName(), machine.getName());
-        assertThat(LocalMember.entryOf(files().member()).getNumber()).isEqualTo(2);
+        assertThat(MemberEntry.of(files().member()).getNumber()).isEqualTo(2);
         assertThat(PemFiles.certificates("", files().member().bundle())).hasSize(2);
         assertThat(files().joinToken()).hasContent(roster.get().record().getJoinToken());
     }

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.morphogen.protocol.v1.Greeting;
 import org.morphogen.protocol.v1.MachineInfo;
 import org.morphogen.protocol.v1.MachineList;
+import org.morphogen.protocol.v1.Member;
 import org.morphogen.protocol.v1.NodeInfo;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.Shard;
@@ -25,6 +26,7 @@ class RemovalsTest {
     private Roster roster = Rosters.of(3);
     private EnsembleLayout layout = EnsembleLayout.wantedBy(roster);
     private List<String> holders = List.of("node-a");
+    private List<String> earlierHolders = List.of();
     private NodeInfo.State firstNode = NodeInfo.State.DRAINING;
 
     @BeforeEach
@@ -34,7 +36,7 @@ class RemovalsTest {
 
     @Test
     void aMachineThatRunsStaysUntilZooKeeperItsRowsAndItsSnapshotHaveMoved() {
-        roster = Removals.begin(machine(1), false).apply(roster);
+        roster = Removals.begin(List.of(machine(1))).apply(roster);
         assertThat(progress()).contains("ensemble");
         layout = EnsembleLayout.wantedBy(roster);
         assertThat(progress()).contains("copying its rows");
@@ -54,12 +56,12 @@ class RemovalsTest {
     @Test
     void aMachineThatIsAwayWithTheOnlyRowsNeedsForce() {
         greetings.remove(1);
-        roster = Removals.begin(machine(1), false).apply(roster);
+        roster = Removals.begin(List.of(machine(1))).apply(roster);
         layout = EnsembleLayout.wantedBy(roster);
         assertThat(step().members()).hasSize(3);
         assertThat(progress()).contains("--force");
 
-        roster = Removals.begin(machine(1), true).apply(roster);
+        roster = Removals.force(List.of(machine(1))).apply(roster);
         assertThat(step().members()).hasSize(2);
     }
 
@@ -87,18 +89,18 @@ class RemovalsTest {
     void theMachineWithTheOnlySnapshotStaysUntilItHasPublished() {
         Roster waiting = roster.edit(next -> next.setPublished(false));
 
-        assertThatThrownBy(() -> Removals.begin(machine(1), true).apply(waiting))
+        assertThatThrownBy(() -> Removals.force(List.of(machine(1))).apply(waiting))
                 .hasMessageContaining("only that machine has its snapshot");
-        assertThat(Removals.begin(machine(2), false).apply(waiting).active()).hasSize(2);
+        assertThat(Removals.begin(List.of(machine(2))).apply(waiting).active()).hasSize(2);
     }
 
     @Test
     void theRestMustHaveMemoryForTheState() {
         Roster small = Rosters.of(2).edit(machine(2), entry -> entry.setRoomBytes(Rosters.ROW_BYTES - 1));
 
-        assertThatThrownBy(() -> Removals.begin(machine(1), false).apply(small))
+        assertThatThrownBy(() -> Removals.begin(List.of(machine(1))).apply(small))
                 .hasMessageContaining("Add a machine first");
-        assertThatThrownBy(() -> Removals.begin(machine(1), true).apply(Rosters.of(1)))
+        assertThatThrownBy(() -> Removals.force(List.of(machine(1))).apply(Rosters.of(1)))
                 .hasMessageContaining("no machine left");
     }
 
@@ -115,6 +117,82 @@ class RemovalsTest {
         assertThat(list.getSurvives()).contains("a further loss may stop it", "Once all machines");
         assertThat(list.getReplicas()).isEqualTo(2);
         assertThat(list.getMachines(2).getState()).isEqualTo(MachineInfo.State.AWAY);
+    }
+
+    @Test
+    void noRemovalBeginsWhileAnotherMachineIsAwayAndNoneEndsWhileOneMayNotKnowOfIt() {
+        greetings.remove(3);
+        Removals removals = new Removals(observation());
+
+        assertThatThrownBy(() -> removals.requireOthersPresent(List.of(machine(1)), false))
+                .hasMessageContaining("pir3.a.example does not answer");
+        removals.requireOthersPresent(List.of(machine(1), machine(3)), true);
+
+        roster = roster.edit(machine(3), entry -> entry.setState(Member.State.SUSPENDED));
+        new Removals(observation()).requireOthersPresent(List.of(machine(1)), false);
+        assertThatThrownBy(() -> new Removals(observation()).requireOthersPresent(List.of(machine(1)), true))
+                .hasMessageContaining("pir3.a.example does not answer");
+
+        roster = Rosters.of(3).without(machine(1)).edit(next -> next.setFinishedRemovals(1));
+        assertThat(progress()).contains("pir3.a.example does not answer");
+    }
+
+    @Test
+    void anEarlierGenerationKeepsAMachineOnlyIfNoOtherHasItsRows() {
+        greetings.replaceAll((_, one) -> one.toBuilder().setHasSnapshot(true).build());
+        roster = Removals.begin(List.of(machine(1))).apply(roster);
+        layout = EnsembleLayout.wantedBy(roster);
+        holders = List.of("node-b");
+
+        earlierHolders = List.of("node-a");
+        assertThat(progress()).contains("earlier generation 7", "admin abandon 7");
+        earlierHolders = List.of("node-a", "node-c");
+        assertThat(step().members()).hasSize(2);
+    }
+
+    @Test
+    void aSuspendedMachineStaysAMemberThatNothingWaitsFor() {
+        greetings.replaceAll((_, one) -> one.toBuilder().setHasSnapshot(true).build());
+        roster = Removals.suspend(machine(1)).apply(roster);
+        layout = EnsembleLayout.wantedBy(roster);
+        assertThat(step().nodeIds()).contains("node-a");
+
+        holders = List.of("node-b", "node-c");
+        firstNode = NodeInfo.State.DRAINED;
+        assertThat(step().nodeIds()).containsExactly("node-b", "node-c");
+        greetings.remove(1);
+        MachineList list = new MachineReport(observation()).list();
+        assertThat(list.getMachines(0).getState()).isEqualTo(MachineInfo.State.SUSPENDED);
+        assertThat(list.getSurvives()).contains("It survives the loss of pir3.a.example");
+        assertThat(roster.inService(machine(1)).voters()).hasSize(3);
+    }
+
+    @Test
+    void aMachineThatRunsTheOnlyExecutionClientCannotBeLost() {
+        greetings.replaceAll((number, one) ->
+                one.toBuilder().setHasSnapshot(true).setFeedsOthers(number == 1).build());
+        holders = List.of("node-a", "node-b");
+
+        assertThat(new MachineReport(observation()).list().getSurvives())
+                .contains("stops following the chain without pir1.a.example")
+                .doesNotContain("survives");
+    }
+
+    @Test
+    void theOperatorIsWarnedBeforeGrowthDropsTheSecondReplica() {
+        assertThat(new MachineReport(observation()).list().getWarningsList()).isEmpty();
+
+        roster = roster.edit(next -> next.setRowBytes(2500));
+        assertThat(roster.replicas()).isEqualTo(2);
+        assertThat(new MachineReport(observation()).list().getWarnings(0).getDescription())
+                .contains("Once the state has grown");
+
+        roster = roster.edit(next -> next.setRowBytes(2700));
+        assertThat(new MachineReport(observation()).list().getWarnings(0).getDescription())
+                .contains("is down while any machine is");
+
+        roster = roster.edit(machine(2), entry -> entry.setReplicas(1));
+        assertThat(new MachineReport(observation()).list().getWarningsList()).isEmpty();
     }
 
     private void greet(int number, int removals, boolean hasQuorum) {
@@ -145,6 +223,12 @@ class RemovalsTest {
         PartyStatus.Builder status = PartyStatus.newBuilder().setLeaderId("coordinator-b");
         Shard.Builder shard = status.getViewBuilder().getServingBuilder().addShardsBuilder();
         holders.forEach(id -> shard.addReplicasBuilder().setNodeId(id).setReady(true));
+        if (!earlierHolders.isEmpty()) {
+            Shard.Builder earlier =
+                    status.getViewBuilder().addEarlierBuilder().setGeneration(7).addShardsBuilder();
+            earlierHolders.forEach(
+                    id -> earlier.addReplicasBuilder().setNodeId(id).setReady(true));
+        }
         NodeInfo node =
                 NodeInfo.newBuilder().setNodeId("node-a").setState(firstNode).build();
         return new Observation(roster, greetings, Optional.of(layout), Optional.of(status.build()), List.of(node));

@@ -80,7 +80,9 @@ final class SimCoordinator {
         List<SimMachine> answering = SimLeader.answering(world, machine);
         return new Situation(
                 world.nanos,
-                term().isPresent(),
+                term().isPresent()
+                        && (!machine.zooKeeper.quorum.orElseThrow().isFork()
+                                || (!machine.isGone && roster.nodeIds().size() > 1 && machine.member.isIsolated())),
                 SimRebuilding.isNeeded(world, records, answering),
                 records.all(),
                 records.served(),

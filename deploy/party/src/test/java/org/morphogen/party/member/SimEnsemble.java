@@ -3,6 +3,7 @@ package org.morphogen.party.member;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /** A model of ZooKeeper: elections, quorums and reconfiguration. A write reaches all servers of its quorum at once. */
@@ -20,7 +21,13 @@ final class SimEnsemble {
         long epoch;
         long zxid;
         boolean hasEpochs;
+        OptionalLong isolatedAt = OptionalLong.empty();
         boolean runs;
+
+        /** Whether it trusts the other members' servers, and the roster from which it has their addresses. */
+        boolean isConnected;
+
+        Roster started = Rosters.of(0);
         Optional<Quorum> quorum = Optional.empty();
 
         Server(SimMachine machine) {
@@ -29,12 +36,29 @@ final class SimEnsemble {
 
         EnsembleFacts facts() {
             return new EnsembleFacts(
-                    version, layout.filter(_ -> version > 0), hasEpochs ? List.of(epoch, epoch) : List.of());
+                    version,
+                    layout.filter(_ -> version > 0),
+                    hasEpochs ? List.of(epoch, epoch) : List.of(),
+                    quorum.isPresent() ? epoch << Integer.SIZE : zxid,
+                    isolatedAt);
+        }
+
+        /** Takes the files of another folder. */
+        void copy(Server from) {
+            stop();
+            records = from.records.copy();
+            layout = from.layout;
+            version = from.version;
+            epoch = from.epoch;
+            zxid = from.zxid;
+            hasEpochs = from.hasEpochs;
+            isolatedAt = from.isolatedAt;
         }
 
         void found(int ensemble) {
             epoch = (long) ensemble << EnsembleFacts.EPOCH_BITS;
             hasEpochs = true;
+            isolatedAt = OptionalLong.empty();
             version = epoch << Integer.SIZE;
             layout = Optional.of(EnsembleLayout.of(List.of(machine.entry), List.of(machine.entry)));
         }
@@ -45,10 +69,13 @@ final class SimEnsemble {
         }
 
         void loseFolder() {
+            copy(new Server(machine));
+        }
+
+        /** What the supervisor leaves of a folder whose records cannot be loaded. */
+        void loseRecords() {
             stop();
             records = new SimRecords();
-            layout = Optional.empty();
-            version = 0;
             epoch = 0;
             zxid = 0;
             hasEpochs = false;
@@ -86,6 +113,11 @@ final class SimEnsemble {
         SimRecords records() {
             return leader.records;
         }
+
+        /** Whether it goes on from an old folder, or among removed machines. Its leader then only follows the chain. */
+        boolean isFork() {
+            return servers.stream().allMatch(server -> server.machine.isBehind || server.machine.isGone);
+        }
     }
 
     final List<Quorum> quorums = new ArrayList<>();
@@ -99,7 +131,7 @@ final class SimEnsemble {
         endBrokenQuorums();
         List<Server> looking = world.machines.stream()
                 .map(machine -> machine.zooKeeper)
-                .filter(server -> server.runs && server.quorum.isEmpty())
+                .filter(server -> server.runs && server.quorum.isEmpty() && !server.machine.member.waits())
                 .toList();
         looking.forEach(this::learnLayout);
         looking.forEach(this::follow);
@@ -108,6 +140,12 @@ final class SimEnsemble {
         for (Quorum quorum : quorums) {
             long zxid = quorum.leader.zxid + 1;
             quorum.servers.forEach(server -> server.zxid = zxid);
+            if (!quorum.isFork()
+                    || quorum.servers.containsAll(world.remaining().stream()
+                            .map(machine -> machine.zooKeeper)
+                            .toList())) {
+                quorum.servers.forEach(server -> server.machine.isBehind = false);
+            }
         }
     }
 
@@ -149,7 +187,9 @@ final class SimEnsemble {
         if (isMajority(votes, server.voters()) && votes.stream().allMatch(other -> other.zxid <= server.zxid)) {
             Quorum quorum = new Quorum(server);
             server.epoch = votes.stream().mapToLong(other -> other.epoch).max().orElseThrow() + 1;
+            world.invariants.elected(server);
             server.zxid = server.epoch << Integer.SIZE;
+            server.version = server.version == 0 ? server.zxid : server.version;
             votes.forEach(other -> join(other, quorum));
             quorums.add(quorum);
             server.machine.tell("leads ZooKeeper, with the voters " + server.voters());
@@ -160,6 +200,7 @@ final class SimEnsemble {
         for (Quorum quorum : quorums) {
             if (server.quorum.isEmpty()
                     && server.epoch <= quorum.leader.epoch
+                    && server.version <= quorum.leader.version
                     && talk(server, quorum.leader)
                     && quorum.servers.stream().anyMatch(other -> server.lists(other) && talk(server, other))) {
                 join(server, quorum);
@@ -168,7 +209,8 @@ final class SimEnsemble {
         }
     }
 
-    private static void join(Server server, Quorum quorum) {
+    private void join(Server server, Quorum quorum) {
+        world.invariants.joins(server.machine, quorum);
         server.quorum = Optional.of(quorum);
         server.records = quorum.leader.records;
         server.layout = quorum.leader.layout;
@@ -181,10 +223,17 @@ final class SimEnsemble {
 
     /** A new connection needs each side's CA in the other's bundle. */
     private boolean talk(Server one, Server other) {
-        return world.reaches(one.machine, other.machine)
-                && world.reaches(other.machine, one.machine)
+        return one.equals(other) || (calls(one, other) && calls(other, one));
+    }
+
+    private boolean calls(Server one, Server other) {
+        return one.isConnected
+                && world.reaches(one.machine, other.machine)
                 && one.machine.member.trusts(other.machine)
-                && other.machine.member.trusts(one.machine);
+                && one.started
+                        .withCa(other.machine.entry.getCa())
+                        .filter(known -> !Roster.isSamePlace(known, other.machine.member.self()))
+                        .isEmpty();
     }
 
     /** Returns false if too few of the new voters follow. An observer does not count, but a server outside the layout does. */

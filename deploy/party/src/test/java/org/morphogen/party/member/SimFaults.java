@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.morphogen.protocol.v1.Member;
 
 /** The events of which stories are made. Each fault ends after a time, but what it has destroyed stays lost. */
 record SimFaults(Simulation simulation, SimWorld world) {
@@ -73,10 +74,18 @@ record SimFaults(Simulation simulation, SimWorld world) {
                 () -> someMachines().forEach(machine -> loseSnapshots(machine, world.random.nextBoolean())),
                 () -> loseRecords(world.random.nextBoolean() ? world.remaining() : someMachines()),
                 () -> damageZooKeeper(someMachine()),
+                () -> someMachines().forEach(this::damageRecords),
+                () -> restore(someMachine(), someTime(), world.random.nextBoolean() ? Duration.ZERO : someTime()),
+                () -> restore(world.remaining().getFirst(), someTime(), someTime()),
+                () -> clone(someMachine(), someTime(), someTime()),
+                () -> (world.random.nextBoolean() ? world.remaining() : someMachines())
+                        .forEach(machine -> move(machine, someTime())),
+                () -> suspend(someMachine(), someTime()),
+                () -> shutOut(someMachine(), someTime(), someTime()),
                 () -> fillDisk(someMachine(), world.random.nextBoolean(), someTime()),
                 () -> outage(world.random.nextBoolean(), someTime()),
                 () -> loseMachine(someMachine(), someTime()),
-                () -> simulation.operator.remove(someMachine()),
+                () -> simulation.operator.remove(someMachine(), false),
                 simulation.operator::enrol,
                 this::renew);
         events.get(world.random.nextInt(events.size())).run();
@@ -161,9 +170,99 @@ record SimFaults(Simulation simulation, SimWorld world) {
         }
     }
 
-    /** Otherwise a loss could leave only records that are out of date, which the model of the leader does not cover. */
+    /** Otherwise the only newest records could be lost, which is more than the fault of one machine. */
     private boolean areInStep() {
-        return world.remaining().stream().allMatch(machine -> machine.zooKeeper.quorum.isPresent());
+        return world.remaining().stream().allMatch(machine -> machine.member.hasQuorum() && !machine.isBehind);
+    }
+
+    void damageRecords(SimMachine machine) {
+        if (world.remaining().stream().noneMatch(other -> other.isBehind)) {
+            machine.tell("finds ZooKeeper's records damaged");
+            world.hasLostRecords = true;
+            machine.zooKeeper.loseRecords();
+        }
+    }
+
+    /** Copies a machine's folder, and later starts it from the copy while it is cut off for a time. */
+    void restore(SimMachine machine, Duration age, Duration cutOff) {
+        SimFolder copy = new SimFolder(machine);
+        simulation.after(age, () -> {
+            if (mayGoBack(machine)) {
+                machine.tell("is restored from a copy");
+                copy.restore(world);
+                if (!cutOff.isZero()) {
+                    cut(machine, world.machines, true, cutOff);
+                }
+                machine.start();
+            }
+        });
+    }
+
+    /** The others must have been in step, or the copy would be all that is left. */
+    private boolean mayGoBack(SimMachine machine) {
+        return areInStep()
+                && !machine.isGone
+                && !world.originals.containsKey(machine.number)
+                && !machine.isFull
+                && machine.node.late.isEmpty()
+                && world.remaining().stream().anyMatch(other -> other.member.reminders.containsKey(machine.number));
+    }
+
+    /** A copy starts at another address while the original is off. Later the original starts too, and greets the members. */
+    void clone(SimMachine machine, Duration age, Duration untilOriginal) {
+        SimFolder copy = new SimFolder(machine);
+        simulation.after(age, () -> {
+            if (mayGoBack(machine)) {
+                machine.tell("is switched off, and its clone starts");
+                SimFolder original = new SimFolder(machine);
+                Member entry = machine.member.self();
+                copy.restore(world);
+                machine.member.moveTo(newHost());
+                machine.start();
+                world.originals.put(machine.number, () -> {
+                    original.restore(world);
+                    machine.member.moveTo(entry.getHost());
+                });
+                simulation.after(
+                        untilOriginal,
+                        () -> world.remaining().stream()
+                                .filter(other -> other.isUp() && other.member.trusts(machine) && !other.equals(machine))
+                                .forEach(other -> other.member.change(roster -> roster.withMove(entry))));
+            }
+        });
+    }
+
+    private String newHost() {
+        return "10.1." + world.random.nextInt(250) + "." + world.random.nextInt(250);
+    }
+
+    void move(SimMachine machine, Duration offTime) {
+        if (!machine.isFull) {
+            powerOff(machine, offTime);
+            machine.member.moveTo(newHost());
+        }
+    }
+
+    void suspend(SimMachine machine, Duration time) {
+        simulation.operator.suspend(machine, false);
+        simulation.after(time, () -> simulation.operator.suspend(machine, true));
+    }
+
+    /** Removes a machine by force, which later starts again from a copy that knows nothing of that. */
+    void shutOut(SimMachine machine, Duration age, Duration untilReturn) {
+        SimFolder copy = new SimFolder(machine);
+        simulation.after(age, () -> {
+            simulation.operator.remove(machine, true);
+            simulation.after(untilReturn, () -> {
+                if (machine.isGone
+                        && world.remaining().stream()
+                                .anyMatch(other -> other.member.roster().hasRemoved(machine.number))) {
+                    machine.tell("returns, although it has been removed");
+                    copy.restore(world);
+                    machine.start();
+                }
+            });
+        });
     }
 
     void loseRecords(List<SimMachine> machines) {
@@ -217,7 +316,7 @@ record SimFaults(Simulation simulation, SimWorld world) {
             machine.tell("is lost for good");
             machine.stop();
             machine.isGone = true;
-            simulation.after(untilRemoval, () -> simulation.operator.remove(machine));
+            simulation.after(untilRemoval, () -> simulation.operator.remove(machine, true));
         }
     }
 

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.morphogen.coordinator.generation.records.GenerationRecord;
 import org.morphogen.coordinator.generation.records.PlacedGeneration;
 import org.morphogen.coordinator.upkeep.recovery.RecoveryStep;
@@ -56,10 +57,53 @@ final class SimInvariants {
         verified.add(generation);
     }
 
-    void adopted(Roster roster) {
+    void stored(Roster roster) {
         require(
-                rosters.computeIfAbsent(roster.toString(), _ -> roster.record()).equals(roster.record()),
+                world.hasRestored
+                        || world.hasLostRecords
+                        || rosters.computeIfAbsent(roster.toString(), _ -> roster.record())
+                                .equals(roster.record()),
                 "Two rosters have the same version.");
+    }
+
+    void adopts(Roster before, Roster next) {
+        require(
+                before.record().getRemovedList().stream()
+                        .allMatch(gone -> next.hasRemoved(gone.getNumber()) && !next.has(gone)),
+                "A removed machine has returned.");
+    }
+
+    void joins(SimMachine machine, SimEnsemble.Quorum quorum) {
+        require(
+                quorum.servers.stream()
+                        .noneMatch(server -> server.machine.member.written().hasRemoved(machine.number)
+                                && server.equals(quorum.leader)),
+                "A removed machine has joined the quorum.");
+    }
+
+    /** Call it before the leader's new epoch counts as a record. */
+    void elected(SimEnsemble.Server leader) {
+        require(
+                leader.zxid > 0
+                        || leader.machine.isBehind
+                        || leader.machine.isGone
+                        || leader.machine.member.roster().active().stream()
+                                .map(entry -> world.machine(entry.getNumber()))
+                                .noneMatch(other -> !other.isGone
+                                        && other.zooKeeper.zxid > 0
+                                        && other.zooKeeper.version < leader.version),
+                "A server without records has outvoted one that has them.");
+    }
+
+    /** Whether all members follow one leader, and every removed machine that can know of its removal has stopped. */
+    boolean hasOneLeader() {
+        List<SimMachine> members = world.remaining();
+        return members.stream()
+                        .allMatch(machine -> machine.member.hasQuorum()
+                                && machine.zooKeeper.quorum.equals(members.getFirst().zooKeeper.quorum))
+                && world.machines.stream()
+                        .filter(machine -> machine.isGone && machine.isUp())
+                        .noneMatch(gone -> members.stream().anyMatch(gone.member::trusts));
     }
 
     /**
@@ -112,6 +156,11 @@ final class SimInvariants {
 
     /** No recovery begins while a placed node is merely away. */
     void starting(SimMachine leader, RecoveryStep step) {
+        require(
+                !leader.member.isIsolated()
+                        || !leader.isBehind
+                        || leader.member.roster().nodeIds().size() == 1,
+                "A restored machine has begun a remedy while it is cut off.");
         if (step instanceof RecoveryStep.Fetch || step instanceof RecoveryStep.Publish) {
             List<SimMachine> answering = SimLeader.answering(world, leader);
             served.values().stream()
@@ -129,12 +178,15 @@ final class SimInvariants {
     void check() {
         require(
                 world.ensemble.quorums.stream()
-                                .filter(quorum -> quorum.servers.contains(quorum.leader))
-                                .map(quorum -> quorum.records().roster.record())
-                                .distinct()
-                                .count()
-                        <= 1,
-                "Two quorums have different rosters.");
+                        .filter(quorum -> quorum.servers.contains(quorum.leader)
+                                && !quorum.isFork()
+                                && !quorum.leader.machine.member.isIsolated())
+                        .collect(Collectors.groupingBy(
+                                quorum -> quorum.leader.epoch >> EnsembleFacts.EPOCH_BITS, Collectors.counting()))
+                        .values()
+                        .stream()
+                        .allMatch(count -> count == 1),
+                "One ensemble has two quorums.");
         if (!leader().map(this::ignoresNewerRows).orElse(false)) {
             upToDateNanos = world.nanos;
         }
@@ -192,6 +244,7 @@ final class SimInvariants {
 
     Optional<SimLeader> leader() {
         return world.ensemble.quorums.stream()
+                .filter(quorum -> !quorum.isFork())
                 .flatMap(quorum -> quorum.term.stream())
                 .filter(SimLeader::isInOffice)
                 .findFirst();

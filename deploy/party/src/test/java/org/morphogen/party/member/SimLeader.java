@@ -105,6 +105,10 @@ final class SimLeader {
         if (SimRebuilding.isNeeded(world, records, answering)) {
             return;
         }
+        if (quorum.isFork()) {
+            rows.follow(answering, elapsedNanos);
+            return;
+        }
         KeptRowsPolicy kept = policy(answering);
         Optional<PlacedGeneration> late = kept.turnedUp();
         if (late.isPresent()) {
@@ -288,12 +292,12 @@ final class SimLeader {
     }
 
     /** Returns false if the leader refuses. */
-    boolean drain(String nodeId) {
+    boolean drain(String nodeId, boolean undo) {
         if (SimRebuilding.isNeeded(world, records, answering())) {
             return false;
         }
-        if (records.drained.add(nodeId)) {
-            machine.tell("drains " + nodeId);
+        if (undo ? records.drained.remove(nodeId) : records.drained.add(nodeId)) {
+            machine.tell((undo ? "ends the drain of " : "drains ") + nodeId);
         }
         return true;
     }

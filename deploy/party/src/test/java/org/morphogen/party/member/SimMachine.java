@@ -23,6 +23,9 @@ final class SimMachine {
     /** Whether it is lost for good, or has been removed. */
     boolean isGone;
 
+    /** Whether its folder has gone back in time, and it has not been with the party since. */
+    boolean isBehind;
+
     /** Whether the disk with the roster and ZooKeeper's files is full. */
     boolean isFull;
 
@@ -44,7 +47,7 @@ final class SimMachine {
     }
 
     void start() {
-        if (!isUp && !isGone) {
+        if (!isUp) {
             isUp = true;
             node.start();
             member.start();

@@ -1,11 +1,10 @@
 package org.morphogen.party.member;
 
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.Member;
 
@@ -13,14 +12,13 @@ import org.morphogen.protocol.v1.Member;
 final class SimOperator {
 
     private static final int MAX_MACHINES = 5;
-    private static final Duration BEFORE_REFOUNDING = Duration.ofMinutes(5);
 
     private final SimWorld world;
 
     /** Each returns whether it is over. */
     private final List<Predicate<SimMachine>> commands = new ArrayList<>();
 
-    private long quorumNanos;
+    private boolean isEnrolling;
 
     SimOperator(SimWorld world) {
         this.world = world;
@@ -30,96 +28,88 @@ final class SimOperator {
         return commands.isEmpty();
     }
 
+    /** The operator knows which machine has been restored, and gives no command there. */
     void tick() {
-        Optional<SimMachine> console = world.machines.stream()
-                .filter(machine -> machine.zooKeeper.quorum.isPresent())
-                .findFirst();
-        if (console.isPresent()) {
-            quorumNanos = world.nanos;
-            console.get().run(() -> commands.removeIf(command -> command.test(console.get())));
-            world.invariants.leader().ifPresent(this::repair);
-        } else if (world.hasPassed(BEFORE_REFOUNDING, quorumNanos)) {
-            refound();
-        }
-    }
-
-    /** Mends what CANNOT_HEAL names, where that is a machine that runs. */
-    private void repair(SimLeader leader) {
-        for (SimMachine machine : world.remaining()) {
-            // If the voters have lost their folders, a server that has kept its own is ahead of their epochs, and
-            // cannot follow.
-            if (machine.zooKeeper.epoch > leader.machine.zooKeeper.epoch
-                    && reports(leader, machine.node.id + " is away")) {
-                machine.tell("has its ZooKeeper's folder deleted");
-                machine.zooKeeper.loseFolder();
-            }
-            // Refounding keeps a machine that was leaving, but does not end its drain.
-            if (reports(leader, "could not be published")
-                    && leader.records.roster.active().contains(machine.entry)
-                    && leader.records.drained.remove(machine.node.id)) {
-                machine.tell("has its drain undone");
+        for (SimMachine console : world.remaining()) {
+            if (!console.isBehind && !console.isFull) {
+                console.run(() -> commands.removeIf(command -> command.test(console)));
             }
         }
     }
 
-    private static boolean reports(SimLeader leader, String cause) {
-        return leader.coordinator.problems().stream()
-                .anyMatch(problem -> problem.getDescription().contains(cause));
-    }
-
+    /** The new machine starts once it has an answer, and repeats a call whose answer is lost. */
     void enrol() {
+        if (world.remaining().size() >= MAX_MACHINES || isEnrolling) {
+            return;
+        }
+        isEnrolling = true;
+        Member entry = Rosters.machine(world.machines.size() + 1);
+        SimMachine added = new SimMachine(world, entry, Rosters.of(0));
+        added.isGone = true;
+        world.machines.add(added);
         commands.add(console -> {
-            enrol(console);
+            if (!console.member.roster().hasRemoved(added.number)) {
+                if (!console.member.update(roster -> roster.enrol(entry))) {
+                    return false;
+                }
+                added.isGone = false;
+                added.member.restore(console.member.roster());
+                added.start();
+                added.tell("enrols");
+            }
+            isEnrolling = false;
             return true;
         });
     }
 
-    private void enrol(SimMachine console) {
-        if (world.remaining().size() < MAX_MACHINES) {
-            Member entry = Rosters.machine(world.machines.size() + 1);
-            // The new machine exists before the call, and repeats a call whose answer is lost.
-            Roster enrolled = Ensemble.changed(
-                    console.member.roster(), console.zooKeeper.records.roster, roster -> roster.enrol(entry));
-            SimMachine added = new SimMachine(world, entry, enrolled);
-            world.machines.add(added);
-            added.start();
-            added.tell("enrols");
-            console.run(() -> console.member.update(roster -> roster.enrol(entry)));
-        }
-    }
-
-    /** Removes a machine, with {@code --force} if it is lost for good. */
-    void remove(SimMachine machine) {
+    /** Removes a machine, and with {@code --force} also those that are lost for good. */
+    void remove(SimMachine machine, boolean force) {
         commands.add(console -> {
-            try {
-                return console.member.update(Removals.begin(machine.entry, machine.isGone));
-            } catch (MorphogenException refusal) {
-                world.tell("The removal of " + machine + " is refused: " + refusal.getMessage());
-                // A lost machine that is the last one to stay can go only once another has been added.
-                if (machine.isGone
-                        && console.zooKeeper.records.roster.members().stream()
-                                .noneMatch(entry -> entry.getState() == Member.State.ENROLLED)) {
-                    enrol(console);
-                }
-                return !machine.isGone;
+            Roster roster = console.member.roster();
+            if (!roster.has(machine.entry) || (!force && machine.isGone)) {
+                return roster.hasRemoved(machine.number) || !force;
             }
+            List<Member> named = roster.members().stream()
+                    .filter(entry ->
+                            entry.getNumber() == machine.number || (force && world.machine(entry.getNumber()).isGone))
+                    .toList();
+            if (console.equals(machine) || !mayBegin(console, named, force)) {
+                return world.remaining().equals(List.of(machine));
+            }
+            if (force) {
+                console.tell("removes " + machine + " by force");
+                console.member.change(Removals.force(named));
+                named.forEach(entry -> world.machine(entry.getNumber()).isGone = true);
+                return true;
+            }
+            return change(console, Removals.begin(named));
         });
     }
 
-    /** The command is refused unless every member either answers without a quorum, or is named as lost. */
-    private void refound() {
-        List<SimMachine> remaining = world.remaining();
-        remaining.stream()
-                .max(Comparator.comparingLong(machine -> machine.zooKeeper.zxid))
-                .filter(console -> remaining.stream()
-                        .allMatch(other ->
-                                !other.isFull && world.reaches(console, other) && world.reaches(other, console)))
-                .ifPresent(console -> {
-                    quorumNanos = world.nanos;
-                    console.tell("gets the command to refound");
-                    console.run(() -> console.member.found(console.member.roster().members().stream()
-                            .filter(entry -> world.machine(entry.getNumber()).isGone)
-                            .toList()));
-                });
+    void suspend(SimMachine machine, boolean undo) {
+        commands.add(console -> machine.isGone
+                || (undo
+                        ? console.member.update(roster -> roster.inService(machine.entry))
+                        : mayBegin(console, List.of(machine.entry), false)
+                                && change(console, Removals.suspend(machine.entry))));
+    }
+
+    private static boolean mayBegin(SimMachine console, List<Member> named, boolean force) {
+        try {
+            new Removals(console.member.observe(Optional.empty())).requireOthersPresent(named, force);
+            return true;
+        } catch (MorphogenException _) {
+            return false;
+        }
+    }
+
+    /** Returns false without a quorum. */
+    private boolean change(SimMachine console, UnaryOperator<Roster> change) {
+        try {
+            return console.member.update(change);
+        } catch (MorphogenException refusal) {
+            world.tell("The command is refused: " + refusal.getMessage());
+            return true;
+        }
     }
 }

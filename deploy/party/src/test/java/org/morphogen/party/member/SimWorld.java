@@ -2,7 +2,9 @@ package org.morphogen.party.member;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import org.morphogen.coordinator.generation.records.PlacedGeneration;
@@ -45,6 +47,12 @@ final class SimWorld {
     long lastGeneration;
     boolean hasLostRecords;
 
+    /** Whether a folder has gone back in time. */
+    boolean hasRestored;
+
+    /** By number, what becomes of a member whose running folder turns out to be a copy. */
+    final Map<Integer, Runnable> originals = new HashMap<>();
+
     /** The highest block that the party has served, up to which it has archived the blocks. */
     long reached = FIRST_BLOCK;
 
@@ -85,6 +93,14 @@ final class SimWorld {
     /** Returns the machines that are neither lost for good nor removed. */
     List<SimMachine> remaining() {
         return machines.stream().filter(machine -> !machine.isGone).toList();
+    }
+
+    /** Goes on with the other folder of this machine's member. Without one, the operator deletes the note that stops the machine. */
+    void superseded(SimMachine machine) {
+        machine.tell("stops, since its member has moved elsewhere");
+        machine.stop();
+        Optional.ofNullable(originals.remove(machine.number)).ifPresent(Runnable::run);
+        machine.start();
     }
 
     /** Whether one machine can open a connection to another. */

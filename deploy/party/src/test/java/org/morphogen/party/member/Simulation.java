@@ -41,7 +41,7 @@ final class Simulation {
         this.world = new SimWorld(setup, random);
         this.operator = new SimOperator(world);
         world.tell(setup + ", from a snapshot of " + snapshotAge + " blocks ago");
-        int ensemble = new EnsembleFacts(0, Optional.empty(), List.of()).nextEnsemble(Rosters.machine(1), 0);
+        int ensemble = EnsembleFacts.nextEnsemble(Rosters.machine(1), 0, 0);
         Roster roster = Rosters.of(setup.machines()).edit(next -> next.setEnsemble(ensemble));
         roster.members().forEach(entry -> world.machines.add(new SimMachine(world, entry, roster)));
         SimSources.Snapshot snapshot = world.sources.snapshot(SimWorld.FIRST_BLOCK - snapshotAge, true);
@@ -60,6 +60,7 @@ final class Simulation {
             machine.zooKeeper.found(ensemble);
             machine.zooKeeper.layout = Optional.of(EnsembleLayout.wantedBy(roster));
             machine.zooKeeper.records = records.copy();
+            machine.zooKeeper.zxid = machine.zooKeeper.version;
             machine.start();
             if (roster.coordinators().contains(machine.entry)) {
                 machine.library.put(snapshot.digest(), snapshot);
@@ -92,7 +93,7 @@ final class Simulation {
                 lastEventNanos = world.nanos;
             }
             boolean isQuiet = stirs == world.stirs();
-            if (isQuiet && events.isEmpty() && operator.isDone()) {
+            if (isQuiet && events.isEmpty() && operator.isDone() && world.invariants.hasOneLeader()) {
                 if (world.invariants.servesAtHead()) {
                     return End.SERVES;
                 }
@@ -102,7 +103,7 @@ final class Simulation {
             }
             SimInvariants.require(
                     !world.hasPassed(TIMEOUT, lastEventNanos) || !events.isEmpty(),
-                    "The faults have ended, but the party neither serves nor reports a true cause.");
+                    "The faults have ended, but the party has no one leader that serves or reports a true cause.");
             // While nothing happens, the clock takes ever longer steps.
             tickNanos = isQuiet ? Math.min(3 * tickNanos, LONGEST_TICK.toNanos()) : SHORTEST_TICK.toNanos();
         }

@@ -15,6 +15,7 @@ import picocli.CommandLine.Spec;
             StatusCommand.class,
             MachinesCommand.class,
             TokenCommand.class,
+            SuspendCommand.class,
             RemoveCommand.class,
             NodesCommand.class,
             GenerationsCommand.class,

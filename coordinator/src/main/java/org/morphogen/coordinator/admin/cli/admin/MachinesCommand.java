@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
         name = "machines",
         mixinStandardHelpOptions = true,
         description = "List the party's machines, and say what it survives.",
-        footer = "JSON: name, replicas, survives, machines[name, state (UP, AWAY, JOINING, LEAVING), roles,"
+        footer = "JSON: name, replicas, survives, machines[name, state (UP, AWAY, JOINING, LEAVING, SUSPENDED), roles,"
                 + " sharePercent, memoryBytes, version, node, address].")
 final class MachinesCommand implements Callable<Integer> {
 

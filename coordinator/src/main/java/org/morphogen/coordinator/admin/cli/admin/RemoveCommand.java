@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import org.morphogen.failure.FailureReason;
 import org.morphogen.protocol.v1.RefoundRequest;
 import org.morphogen.protocol.v1.RemoveRequest;
 import org.morphogen.protocol.v1.RemoveResponse;
@@ -27,7 +26,6 @@ import picocli.CommandLine.Parameters;
 final class RemoveCommand implements Callable<Integer> {
 
     private static final Duration TIMEOUT = Duration.ofDays(1);
-    private static final Duration PAUSE = Duration.ofSeconds(1);
 
     @Mixin
     private AdminCall admin = new AdminCall();
@@ -35,12 +33,15 @@ final class RemoveCommand implements Callable<Integer> {
     @Parameters(paramLabel = "MACHINE", arity = "0..*", description = "A machine's public name, or its node's id.")
     private List<String> machines = new ArrayList<>();
 
-    @Option(names = "--force", description = "Remove it even if no other machine has its rows.")
+    @Option(
+            names = "--force",
+            description =
+                    "Shut it out at once, even if no other machine has its rows. Name all machines that are away too.")
     private boolean force;
 
     @Option(
             names = "--refound",
-            description = "ZooKeeper has lost its quorum for good: found a new ensemble on this machine. Name all"
+            description = "ZooKeeper has lost its quorum for good: found a new ensemble without the machines. Name all"
                     + " machines that are lost.")
     private boolean refound;
 
@@ -58,44 +59,44 @@ final class RemoveCommand implements Callable<Integer> {
             var _ = supervisor.ask(stub -> stub.refound(
                     RefoundRequest.newBuilder().addAllLost(machines).build()));
         }
-        List<String> removed = new ArrayList<>();
-        for (String machine : machines) {
-            removed.add(remove(supervisor, machine, untilNanos));
+        // A replacement may take a name meanwhile, so only the first request for each machine has names.
+        List<RemoveResponse> done = new ArrayList<>();
+        List<RemoveResponse> begun = machines.stream()
+                .map(machine -> supervisor.ask(stub -> stub.remove(request(machine, machines))))
+                .toList();
+        List<String> ids = begun.stream().map(RemoveResponse::getNodeId).toList();
+        for (String id : ids) {
+            done.add(supervisor.await(
+                    stub -> stub.remove(request(id, ids)),
+                    untilNanos,
+                    admin.spec().commandLine().getErr()));
         }
-        admin.output().print(new Removed(removed), this::text);
+        admin.output().print(new Removed(ids), _ -> text(done));
         return ExitCode.OK;
     }
 
-    /** Goes on by the node's id, since a replacement may take the name meanwhile. */
-    private String remove(SupervisorClient supervisor, String machine, long untilNanos) throws InterruptedException {
-        RemoveResponse last = RemoveResponse.newBuilder().setNodeId(machine).build();
-        while (true) {
-            RemoveRequest request = RemoveRequest.newBuilder()
-                    .setMachine(last.getNodeId())
-                    .setForce(force)
-                    .build();
-            RemoveResponse now = supervisor.ask(stub -> stub.remove(request));
-            if (now.getWaiting().isEmpty()) {
-                return now.getNodeId();
-            }
-            if (!now.getWaiting().equals(last.getWaiting())) {
-                admin.spec().commandLine().getErr().println(now.getWaiting());
-                admin.spec().commandLine().getErr().flush();
-            }
-            if (System.nanoTime() - untilNanos >= 0) {
-                throw FailureReason.DEADLINE_PASSED
-                        .because("The removal has not finished in time. " + now.getWaiting())
-                        .advising("Repeat the command to wait for it.");
-            }
-            last = now;
-            Thread.sleep(PAUSE);
-        }
+    private RemoveRequest request(String machine, List<String> all) {
+        return RemoveRequest.newBuilder()
+                .setMachine(machine)
+                .addAllTogether(
+                        all.stream().filter(other -> !other.equals(machine)).toList())
+                .setForce(force)
+                .build();
     }
 
-    private String text(Removed done) {
-        return done.removed().isEmpty()
-                ? "This machine has founded a new ensemble."
-                : "Removed " + String.join(", ", machines)
-                        + ". The party has a new join token, and all member tokens are void.";
+    private String text(List<RemoveResponse> done) {
+        if (done.isEmpty()) {
+            return "The machine with the newest records founds a new ensemble within a minute.";
+        }
+        List<String> freed = done.stream()
+                .map(RemoveResponse::getFreedName)
+                .filter(name -> !name.isEmpty())
+                .toList();
+        return "Removed " + String.join(", ", machines)
+                + ". The party has a new join token, and all member tokens are void."
+                + (freed.isEmpty()
+                        ? ""
+                        : "%nPoint %s at a replacement, or delete that from DNS: the removed machine can still answer there as your party."
+                                .formatted(String.join(" and ", freed)));
     }
 }

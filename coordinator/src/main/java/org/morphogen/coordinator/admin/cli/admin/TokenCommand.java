@@ -9,6 +9,7 @@ import java.util.concurrent.Callable;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.protocol.v1.MakeTokenRequest;
 import org.morphogen.protocol.v1.MakeTokenResponse;
+import org.morphogen.protocol.v1.VoidTokensRequest;
 import org.morphogen.runtime.cli.ExitCode;
 import org.morphogen.runtime.disk.DurableFile;
 import org.morphogen.settings.TextFile;
@@ -24,7 +25,7 @@ import picocli.CommandLine.Option;
             "Write a member token, with which machines can be added to the party for a day.",
             "Whoever has it can control the party, so never give it to the other operator."
         },
-        footer = "JSON: file, name, expires.")
+        footer = "JSON: file, name, expires; with --void: voided.")
 final class TokenCommand implements Callable<Integer> {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -36,11 +37,24 @@ final class TokenCommand implements Callable<Integer> {
     @Option(names = "--out", paramLabel = "FILE", description = "Where to write it. Default: member-token.")
     private Path out = Path.of("member-token");
 
+    @Option(names = "--void", description = "Write none, but void all tokens that have been made.")
+    private boolean voids;
+
+    /** The JSON document of --void. */
+    record Voided(boolean voided) {}
+
     /** The JSON document. */
     record Written(String file, String name, String expires) {}
 
     @Override
     public Integer call() {
+        if (voids) {
+            var _ = admin.options()
+                    .supervisor(TIMEOUT)
+                    .ask(stub -> stub.voidTokens(VoidTokensRequest.getDefaultInstance()));
+            admin.output().print(new Voided(true), _ -> "All member tokens are void.");
+            return ExitCode.OK;
+        }
         MakeTokenResponse made;
         try {
             requireReplaceable();

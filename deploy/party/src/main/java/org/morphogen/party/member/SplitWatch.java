@@ -1,0 +1,77 @@
+package org.morphogen.party.member;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import org.morphogen.protocol.v1.Greeting;
+import org.morphogen.protocol.v1.Member;
+import org.morphogen.protocol.v1.Problem;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
+
+/** Reports members that do not form one party, although they run and reach each other. Thread-safe. */
+final class SplitWatch {
+
+    /** Greetings are not all from the same moment, and news of an enrolment takes some seconds. */
+    private static final Duration SETTLING = Duration.ofSeconds(6);
+
+    private final MonotonicClock clock;
+    private OptionalLong sinceNanos = OptionalLong.empty();
+
+    SplitWatch(MonotonicClock clock) {
+        this.clock = clock;
+    }
+
+    /** @param refuses whether a member runs, but does not know this machine */
+    synchronized List<Problem> problems(Observation party, Predicate<Member> refuses) {
+        Optional<Problem> found = twoLeaders(party).or(() -> stranger(party, refuses));
+        sinceNanos = found.isEmpty() ? OptionalLong.empty() : OptionalLong.of(sinceNanos.orElse(clock.nanos()));
+        return found.filter(_ -> clock.nanos() - sinceNanos.orElseThrow() >= SETTLING.toNanos()).stream()
+                .toList();
+    }
+
+    private static Optional<Problem> twoLeaders(Observation party) {
+        Map<List<Long>, String> sides = new LinkedHashMap<>();
+        for (Member machine : party.roster().members()) {
+            party.greeting(machine)
+                    .filter(greeting -> greeting.getHasQuorum() && greeting.hasZookeeper())
+                    .map(Greeting::getZookeeper)
+                    .ifPresent(server -> sides.merge(
+                            List.of(server.getEpoch(), server.getLayoutVersion()),
+                            machine.getName(),
+                            (names, name) -> names + " and " + name));
+        }
+        return Optional.of(sides.values())
+                .filter(all -> all.size() > 1)
+                .map(
+                        all -> problem(
+                                "",
+                                "The members follow different ZooKeeper leaders: " + String.join(", against ", all)
+                                        + ".",
+                                "The side with the older records gives way by itself. If this lasts for minutes, check the links between them."));
+    }
+
+    private static Optional<Problem> stranger(Observation party, Predicate<Member> refuses) {
+        return party.roster().members().stream()
+                .filter(refuses)
+                .findFirst()
+                .map(
+                        machine -> problem(
+                                machine.getName(),
+                                machine.getName()
+                                        + " runs, but does not know this machine, so its folder is older than this machine's enrolment.",
+                                "The members bring it up to date by themselves. If this lasts for minutes, remove it, and enrol it again with an empty folder."));
+    }
+
+    private static Problem problem(String subject, String description, String advice) {
+        return Problem.newBuilder()
+                .setKind(Problem.Kind.ENSEMBLE_SPLIT)
+                .setSubject(subject)
+                .setDescription(description)
+                .setAdvice(advice)
+                .build();
+    }
+}
