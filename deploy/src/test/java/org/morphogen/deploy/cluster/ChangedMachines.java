@@ -7,6 +7,7 @@ import static org.morphogen.deploy.cluster.MemberHosts.SECOND;
 import static org.morphogen.deploy.cluster.MemberHosts.THIRD;
 
 import com.google.common.base.Stopwatch;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.StreamObserver;
 import java.nio.file.Files;
@@ -36,6 +37,7 @@ final class ChangedMachines {
         ClosedNetwork.run(List.of("sh", "-ec", """
                 ip address add 10.0.0.22/24 dev private
                 echo 1 > /proc/sys/net/ipv4/ip_forward
+                echo 0 > /proc/sys/net/bridge/bridge-nf-call-iptables || true
                 nft 'add table ip mapping
                 add chain ip mapping in { type nat hook prerouting priority -100; }
                 add rule ip mapping in ip daddr 10.0.0.22 tcp dport { 7401, 7404, 7410, 7411, 7412 } dnat to 10.0.0.122
@@ -82,8 +84,8 @@ final class ChangedMachines {
         party.wallet().awaitFresh();
         await().atMost(Waits.TIMEOUT)
                 .pollInterval(Duration.ofSeconds(2))
-                .untilAsserted(() -> assertThat(party.admin(FIRST, "suspend --undo " + THIRD))
-                        .contains("Start it first"));
+                .untilAsserted(() -> assertThat(party.admin(FIRST, "machines")).containsPattern("SUSPENDED.*iB +node-c"));
+assertThat(party.admin(FIRST, "suspend --undo " + THIRD)).contains("Start it first");
         assertThat(party.admin(FIRST, "machines")).contains("SUSPENDED", "It survives the loss of " + SECOND);
         hosts.startAgain(THIRD).awaitOutput("For details");
         await().atMost(Waits.TIMEOUT)

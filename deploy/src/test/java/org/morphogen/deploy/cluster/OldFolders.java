@@ -22,15 +22,15 @@ final class OldFolders {
 
     /** Copies the first machine's folder as a snapshot of its disk would, while it has one other member. */
     static void copyFirst(ThreeMembers party) throws Exception {
-        List<Long> pids = Stream.concat(
+        List<String> pids = Stream.concat(
                         Stream.of(party.hosts().service(FIRST).process().toHandle()),
                         party.hosts().service(FIRST).process().descendants())
-                .map(ProcessHandle::pid)
+                .map(process -> Long.toString(process.pid()))
                 .toList();
         party.hosts()
                 .machine(FIRST)
                 .paste("kill -STOP %1$s; cp -a morphogen-party copy; kill -CONT %1$s"
-                        .formatted(Joiner.on(' ').join(pids)));
+                        .formatted(String.join(" ", pids)));
     }
 
     private static void restoreFirst(MemberHosts hosts) throws Exception {

@@ -1,5 +1,7 @@
 package org.morphogen.party.member;
 
+import java.time.Duration;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.Map;
@@ -15,7 +17,10 @@ import org.morphogen.transport.Endpoint;
 /** Runs this machine's ZooKeeper server as {@link EnsemblePolicy} decides. Thread-safe. */
 final class LocalEnsemble implements AutoCloseable {
 
-    private final MemberFiles files;
+    /** A full disk must not restart the server every second. */
+private static final Duration RETRY = Duration.ofSeconds(30);
+
+private final MemberFiles files;
     private final Endpoint listen;
     private final RosterStore store;
     private final Member self;
@@ -26,6 +31,12 @@ final class LocalEnsemble implements AutoCloseable {
 
     private volatile EnsemblePolicy policy;
     private volatile int appliedRemovals;
+
+/** Whether the last start had to do with the old settings. */
+private volatile boolean hasFailed;
+
+private long keptNanos = MonotonicClock.SYSTEM.nanos();
+
     private volatile Optional<EnsembleLayout> layout = Optional.empty();
 
     /** Whether this machine may have had a leader of its own, whose term the party's leader may have too. */
@@ -78,15 +89,17 @@ final class LocalEnsemble implements AutoCloseable {
 
     /** Writes the server's settings. Call it before each of its starts. */
     synchronized void prepare() throws IOException {
-        if (EnsemblePolicy.foundsAtStart(survey(false))) {
+hasFailed = true;
+if (EnsemblePolicy.foundsAtStart(survey(false))) {
             found();
         }
         EnsembleSurvey now = survey(false);
         EnsemblePolicy next = policy.start(now);
-        files.member().writeBundle(now.roster());
+        store.writeBundle();
         folder.prepare(now, next, files.member(), listen, password);
         policy = next;
         appliedRemovals = now.roster().record().getRemovedCount();
+hasFailed = false;
     }
 
     /** The folder comes first, so that a roster never names an ensemble of this machine that its folder lacks. */
@@ -114,7 +127,9 @@ final class LocalEnsemble implements AutoCloseable {
     /** Takes the remedy that is due, or else restarts the server if {@code restart} says so. One thread calls this. */
     void keep(LocalServers servers, boolean restart, long nanos, Consumer<String> warnings)
             throws IOException, InterruptedException {
-        // The server's own thread calls prepare, so no lock may be held while it is stopped.
+        if (hasFailed && nanos - keptNanos < RETRY.toNanos()) { return; }
+keptNanos = nanos;
+// The server's own thread calls prepare, so no lock may be held while it is stopped.
         switch (due(nanos)) {
             case NONE -> {
                 if (restart) {

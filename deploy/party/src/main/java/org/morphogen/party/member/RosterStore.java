@@ -45,7 +45,10 @@ final class RosterStore {
         return written;
     }
 
-    /** Changes a roster that no other machine has, in memory alone. */
+    /** Restores a damaged bundle. */
+synchronized void writeBundle() throws IOException { files.member().writeBundle(current); }
+
+/** Changes a roster that no other machine has, in memory alone. */
     synchronized void amend(UnaryOperator<Roster> change) {
         current = change.apply(current);
     }

@@ -15,8 +15,8 @@ import org.morphogen.runtime.lifecycle.MonotonicClock;
 /** Reports members that do not form one party, although they run and reach each other. Thread-safe. */
 final class SplitWatch {
 
-    /** Greetings are not all from the same moment, and news of an enrolment takes some seconds. */
-    private static final Duration SETTLING = Duration.ofSeconds(6);
+    /** The last greeting of a machine that has stopped counts for ten seconds. */
+    private static final Duration SETTLING = Duration.ofSeconds(12);
 
     private final MonotonicClock clock;
     private OptionalLong sinceNanos = OptionalLong.empty();

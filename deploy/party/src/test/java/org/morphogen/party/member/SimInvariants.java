@@ -58,8 +58,7 @@ final class SimInvariants {
     }
 
     void stored(Roster roster) {
-        require(
-                world.hasRestored
+        require(world.hasRestored
                         || world.hasLostRecords
                         || rosters.computeIfAbsent(roster.toString(), _ -> roster.record())
                                 .equals(roster.record()),

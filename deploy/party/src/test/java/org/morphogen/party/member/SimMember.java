@@ -343,7 +343,9 @@ final class SimMember {
         }
         server.started = roster;
         appliedRemovals = roster.record().getRemovedCount();
-        server.runs = true;
+        server.epoch = server.hasEpochs ? server.epoch : server.zxid >> Integer.SIZE;
+server.hasEpochs = true;
+server.runs = true;
         world.stir();
     }
 
