@@ -168,6 +168,10 @@ public final class PartyCa {
         });
     }
 
+    public PrivateKey key() {
+        return key;
+    }
+
     /** Returns the authority's own certificate in DER. */
     public byte[] encoded() {
         return trying(folder, certificate::getEncoded);

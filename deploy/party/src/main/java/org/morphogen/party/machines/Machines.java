@@ -101,6 +101,10 @@ public final class Machines {
         }
     }
 
+    public LocalMember member() {
+        return member;
+    }
+
     public String nodeId() {
         return Roster.nodeId(member.self());
     }

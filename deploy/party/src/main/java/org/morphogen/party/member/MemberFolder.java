@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -79,6 +80,11 @@ public record MemberFolder(Path root) {
     ByteString ca() throws IOException {
         createPrivate(root);
         return ByteString.copyFrom(authority().encoded());
+    }
+
+    /** Returns the key by which this machine proves to the other party which member it is. */
+    public PrivateKey caKey() {
+        return PartyCa.existing(root).key();
     }
 
     static void createPrivate(Path folder) throws IOException {

@@ -89,7 +89,7 @@ public final class Roster {
                 .toList();
     }
 
-    List<Member> coordinators() {
+    public List<Member> coordinators() {
         return active().stream().limit(COORDINATORS).toList();
     }
 
