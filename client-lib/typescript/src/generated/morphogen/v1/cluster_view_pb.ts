@@ -251,6 +251,16 @@ export type ClusterView = Message<'morphogen.v1.ClusterView'> & {
    * @generated from field: morphogen.v1.ExecutionFork fork = 17;
    */
   fork?: ExecutionFork | undefined;
+
+  /**
+   * @generated from field: repeated string other_coordinators = 18;
+   */
+  otherCoordinators: string[];
+
+  /**
+   * @generated from field: repeated string other_web_coordinators = 19;
+   */
+  otherWebCoordinators: string[];
 };
 
 /**
@@ -284,6 +294,8 @@ export const ClusterViewSchema: GenMessage<ClusterView> =
     { number: 15, scalar: 9, presence: 2, listKind: 'scalar', localName: 'webCoordinators', fieldKind: 'list' },
     { number: 16, scalar: 8, presence: 2, localName: 'zookeeperAway', fieldKind: 'scalar' },
     { number: 17, presence: 1, localName: 'fork', fieldKind: 'message', schema: () => ExecutionForkSchema },
+    { number: 18, scalar: 9, presence: 2, listKind: 'scalar', localName: 'otherCoordinators', fieldKind: 'list' },
+    { number: 19, scalar: 9, presence: 2, listKind: 'scalar', localName: 'otherWebCoordinators', fieldKind: 'list' },
   ]);
 
 /**
