@@ -9,9 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.morphogen.coordinator.cluster.membership.Membership;
 import org.morphogen.coordinator.cluster.otherparty.OtherPartySettings;
+import org.morphogen.coordinator.cluster.otherparty.OtherPartyWatch;
 import org.morphogen.coordinator.feed.BlockSource;
 import org.morphogen.coordinator.feed.BlockSources;
 import org.morphogen.coordinator.feed.block.BlockChanges;
@@ -22,9 +25,9 @@ import org.morphogen.coordinator.following.archive.BlockArchiver;
 import org.morphogen.coordinator.following.archive.RemoteArchives;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.snapshot.BlockInfo;
-import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.PartyDialer;
+import org.morphogen.transport.PartyName;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,16 +67,30 @@ final class BlockArchiving implements AutoCloseable {
      * Returns where the party's followers find blocks, beside the execution clients. Fails with SETTINGS_INVALID if the
      * other party's coordinators cannot be called with these settings.
      */
-    BlockSources sources() {
-        List<Endpoint> others =
-                settings.otherParty().map(OtherPartySettings::blockArchives).orElse(List.of());
+    BlockSources sources(OtherPartyWatch watch) {
         return new BlockSources(
                 near(),
                 List.of(this::fromParty),
-                otherParty.of(others),
+                settings.otherParty().map(other -> ofOtherParty(other, watch)).orElse(List.of()),
                 block -> archive.ifPresent(own -> own.share(block)),
                 block -> archive.ifPresent(own -> replace(own, block)),
                 block -> archive.ifPresent(own -> own.backfill(block)));
+    }
+
+    /**
+     * Settings that allow all of that party's coordinators also allow those that it has gained since. Each is a source of its own,
+     * so that one with a wrong block does not hide the others.
+     */
+    private List<BlockSource> ofOtherParty(OtherPartySettings other, OtherPartyWatch watch) {
+        if (!Set.copyOf(other.blockArchives()).equals(Set.copyOf(other.coordinators()))) {
+            return otherParty.of(other.blockArchives());
+        }
+        return IntStream.range(0, other.coordinators().size() + PartyName.MAX_HOSTS)
+                .<BlockSource>mapToObj(place -> parent -> otherParty.of(watch.reachable()).stream()
+                        .skip(place)
+                        .findFirst()
+                        .flatMap(one -> one.after(parent)))
+                .toList();
     }
 
     /** Returns the places in this process that keep blocks. */

@@ -2,10 +2,14 @@ package org.morphogen.coordinator;
 
 import io.grpc.BindableService;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.morphogen.coordinator.admin.PartyStateReader;
+import org.morphogen.coordinator.cluster.otherparty.HostEndpoint;
+import org.morphogen.coordinator.cluster.otherparty.OtherHosts;
 import org.morphogen.coordinator.cluster.transfer.SnapshotLibrary;
 import org.morphogen.coordinator.following.epoch.TableLoad;
 import org.morphogen.coordinator.generation.records.GenerationRecord;
@@ -14,6 +18,7 @@ import org.morphogen.coordinator.upkeep.join.JoinEndpoint;
 import org.morphogen.coordinator.upkeep.join.JoinRules;
 import org.morphogen.coordinator.upkeep.join.JoinSnapshots;
 import org.morphogen.coordinator.upkeep.join.JoinToken;
+import org.morphogen.coordinator.upkeep.join.Pairing;
 import org.morphogen.coordinator.upkeep.renewal.Renewal;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.ServedGeneration;
@@ -22,7 +27,7 @@ import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.runtime.lifecycle.PeriodicTask;
 import org.morphogen.snapshot.SnapshotDirectory;
 
-/** The coordinator's part in a join: it gathers what decides the offer, and runs the saves. Thread-safe. */
+/** The coordinator's part in a join: it gathers what decides the offer, runs the saves, and follows the other party's hosts. Thread-safe. */
 final class Joining implements AutoCloseable {
     private final CoordinatorSettings settings;
     private final PartyStateReader state;
@@ -52,14 +57,22 @@ final class Joining implements AutoCloseable {
         this.snapshots = new JoinSnapshots(this::rules, isCutOff, maintenance.saver()::save, copy, clock);
     }
 
-    /** Returns the service, if the settings permit joins; fails with SETTINGS_INVALID if the token cannot be read. */
-    Optional<BindableService> service() {
+    /** Returns the services for the other party; fails with SETTINGS_INVALID if the token cannot be read. */
+    List<BindableService> services() {
+        HostEndpoint hosts =
+                new HostEndpoint(settings.supervisedBy().map(_ -> HostEndpoint.statementIn(settings.snapshots())));
+        return Stream.concat(Stream.of(hosts), joinService().stream()).toList();
+    }
+
+    private Optional<BindableService> joinService() {
         return settings.joinToken()
                 .map(file -> JoinEndpoint.guarded(
                         settings.party(),
                         snapshots,
                         file,
-                        JoinToken.receivedIn(settings.snapshots()),
+                        new Pairing(
+                                JoinToken.receivedIn(settings.snapshots()),
+                                state.otherParty().hosts()),
                         maintenance.switchover()::noteJoin,
                         () -> library.all().stream()
                                 .filter(snapshot -> Renewal.makes(snapshot.folder()))
@@ -98,6 +111,11 @@ final class Joining implements AutoCloseable {
     }
 
     void start(MonotonicClock clock) {
+        state.otherParty()
+                .hosts()
+                .ifPresent(hosts -> tasks.add(PeriodicTask.start("other-hosts", clock, OtherHosts.INTERVAL, () -> {
+                    var _ = hosts.refresh();
+                })));
         if (settings.joinToken().isPresent()) {
             tasks.add(PeriodicTask.start("join", clock, JoinSnapshots.INTERVAL, snapshots::step));
         }

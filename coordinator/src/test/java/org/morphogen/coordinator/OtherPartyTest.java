@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.morphogen.coordinator.TestParty.awaitThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -61,6 +63,17 @@ class OtherPartyTest {
 
         other.serve(third, first);
         party.awaitGeneration(1, "RETIRED");
+    }
+
+    @Test
+    void aPartyThatRenewsByItselfKeepsWhatAnUnnamedOneMayNeed() throws IOException {
+        party.allowJoinsOnly(Files.writeString(folder.resolve("token"), "0123456789abcdef"));
+        party.startCoordinator("c1");
+        party.publish("first");
+        party.publish("second");
+
+        party.awaitStatus("c1", status -> status.getNeededOrDefault(1, "").contains("cannot be known"));
+        assertThat(states()).containsExactly("SERVING", "SERVING");
     }
 
     @Test

@@ -85,6 +85,7 @@ public final class TestParty implements AutoCloseable {
 
     private Optional<String> ethereumNode = Optional.empty();
     private Optional<OtherPartySettings> otherParty = Optional.empty();
+    private Optional<Path> joinToken = Optional.empty();
     private Admission admission = Admission.ANY;
     private Optional<Path> blockFile = Optional.empty();
     private Optional<WebSocketSettings> web = Optional.empty();
@@ -150,6 +151,12 @@ public final class TestParty implements AutoCloseable {
     /** Makes the next coordinator accept WebSockets there. */
     public void acceptBrowsers(Endpoint listen) {
         web = Optional.of(new WebSocketSettings(listen, Optional.empty(), List.of(), List.of()));
+    }
+
+    /** Makes coordinators that start from now on allow joins, without knowing who has joined. */
+    public void allowJoinsOnly(Path token) {
+        joinToken = Optional.of(token);
+        otherParty = Optional.empty();
     }
 
     /** Makes coordinators that start from now on read the other party's view from that coordinator. */
@@ -415,7 +422,7 @@ public final class TestParty implements AutoCloseable {
                 true,
                 blockFile,
                 Duration.ZERO,
-                Optional.empty(),
+                joinToken,
                 Optional.empty(),
                 windowEpochs,
                 RoundSettings.NONE,

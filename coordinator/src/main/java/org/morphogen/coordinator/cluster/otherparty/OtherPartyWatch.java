@@ -1,6 +1,8 @@
 package org.morphogen.coordinator.cluster.otherparty;
 
+import com.google.common.collect.Maps;
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -11,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.morphogen.coordinator.cluster.membership.QueryCall;
 import org.morphogen.epoch.DeltaCodec;
@@ -30,14 +33,13 @@ import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.Limits;
 import org.morphogen.transport.PartyDialer;
 import org.morphogen.transport.PartyHeader;
-import org.morphogen.transport.PartyName;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the other party's cluster view periodically, as clients do, and keeps the last answer for a limited time. The
- * other party's coordinators are called in turn, one call at a time, each with a deadline. While none of those in the
- * settings answers, the ones that its last view lists are called too. Thread-safe.
+ * Reads the other party's cluster view periodically, as clients do, and keeps the last answer for a limited time. All its
+ * {@link OtherHosts#named named hosts} are called at once, each with a deadline. While none of them answers, the ones that
+ * its view has listed are called too. Thread-safe.
  */
 public final class OtherPartyWatch {
     private static final Logger LOG = LoggerFactory.getLogger(OtherPartyWatch.class);
@@ -52,9 +54,12 @@ public final class OtherPartyWatch {
 
     private static final String NOT_ASKED = "It has not been asked yet.";
 
+    private static final Set<Status.Code> NO_REPLY = Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED);
+
     private final int party;
     private final boolean isUnattended;
-    private final Optional<OtherPartySettings> settings;
+    private final List<Endpoint> configured;
+    private final Optional<OtherHosts> hosts;
     private final PartyDialer dialer;
     private final Duration timeout;
     private final MonotonicClock clock;
@@ -63,11 +68,14 @@ public final class OtherPartyWatch {
     /** The view of each coordinator that answered when it was last asked. */
     private final Map<Endpoint, ClusterView> answering = new HashMap<>();
 
-    /** Those that have failed since the last answer. The party is silent once all that are polled have. */
+    /** Those whose last call has failed. The party is silent once all that are polled have. */
     private final Set<Endpoint> failed = new HashSet<>();
 
-    private List<Endpoint> polled;
-    private int next;
+    /** Those whose last call has got no reply at all. */
+    private final Set<Endpoint> unreachable = ConcurrentHashMap.newKeySet();
+
+    private final Map<Endpoint, Thread> calls = new HashMap<>();
+    private volatile List<Endpoint> polled;
     private boolean isMisnamed;
 
     /**
@@ -85,32 +93,71 @@ public final class OtherPartyWatch {
      * @param timeout how long the last answer counts without a new one
      */
     public OtherPartyWatch(int party, Optional<OtherPartySettings> settings, Duration timeout, MonotonicClock clock) {
-        this(party, settings, false, timeout, clock);
+        this(party, settings, List.of(), false, timeout, clock);
     }
 
     /** Does the same; {@link OtherPartyView.NotNamed} explains {@code isUnattended}. */
     public OtherPartyWatch(
             int party,
             Optional<OtherPartySettings> settings,
+            List<HostStore> stores,
             boolean isUnattended,
             Duration timeout,
             MonotonicClock clock) {
         this.isUnattended = isUnattended;
         this.party = party;
-        this.settings = settings;
+        this.configured = settings.map(OtherPartySettings::coordinators).orElse(List.of());
         this.dialer = settings.map(OtherPartySettings::newDialer).orElse(PartyDialer.LOOPBACK);
+        this.hosts = settings.map(_ -> new OtherHosts(configured, dialer, stores, clock));
         this.timeout = timeout;
         this.clock = clock;
         this.last = new Answer(Optional.empty(), clock.nanos(), NOT_ASKED);
         this.reach = settings.isPresent() ? new OtherPartyReach(true, List.of(), "") : OtherPartyReach.NOT_NAMED;
         this.polled = named();
-        polled.forEach(this::requireUsable);
+        configured.forEach(this::requireUsable);
     }
 
-    /** Asks the next of the other party's coordinators. One thread calls this. */
+    /**
+     * Asks the other party's coordinators. While one answers, this does not wait for those that have failed before. One thread
+     * calls this.
+     */
     public void poll() {
-        if (settings.isPresent()) {
-            ask(polled.get(next));
+        calls.values().removeIf(call -> !call.isAlive());
+        List<Endpoint> awaited = awaited();
+        for (Endpoint coordinator : polled) {
+            calls.computeIfAbsent(coordinator, _ -> Thread.startVirtualThread(() -> ask(coordinator)));
+        }
+        try {
+            for (Thread call : Maps.filterKeys(calls, awaited::contains).values()) {
+                call.join();
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private synchronized List<Endpoint> awaited() {
+        choosePolled();
+        return answering.isEmpty() ? polled : List.copyOf(answering.keySet());
+    }
+
+    /** Returns the other party's hosts, if the settings name it. */
+    public Optional<OtherHosts> hosts() {
+        return hosts;
+    }
+
+    /** Returns the hosts that are being asked, without those at which a call would only wait for its deadline. */
+    public List<Endpoint> reachable() {
+        return polled.stream().filter(host -> !unreachable.contains(host)).toList();
+    }
+
+    /** Repeats the other party's list of coordinators in this party's view. A wallet stores it only if both state it. */
+    public void state(ClusterView.Builder own) {
+        if (view() instanceof OtherPartyView.Known(ClusterView view)) {
+            OtherHosts.wellFormed(view.getCoordinatorsList())
+                    .forEach(host -> own.addOtherCoordinators(host.toString()));
+            OtherHosts.wellFormed(view.getWebCoordinatorsList())
+                    .forEach(host -> own.addOtherWebCoordinators(host.toString()));
         }
     }
 
@@ -120,7 +167,7 @@ public final class OtherPartyWatch {
     }
 
     public OtherPartyView view() {
-        if (settings.isEmpty()) {
+        if (hosts.isEmpty()) {
             return new OtherPartyView.NotNamed(isUnattended);
         }
         Answer now = last;
@@ -156,33 +203,36 @@ public final class OtherPartyWatch {
 
     /** Asks every coordinator now, since only the leader knows. */
     public OtherPartyReadiness readiness(Bytes32 snapshot) {
-        if (settings.isEmpty()) {
+        if (hosts.isEmpty()) {
             return OtherPartyReadiness.NOT_NAMED;
         }
-        OtherPartyReadiness otherwise = OtherPartyReadiness.AWAY;
-        for (Endpoint coordinator : namedAndListed()) {
-            ManagedChannel channel = dialer.channel(coordinator, Thread::startVirtualThread);
-            try {
-                if (RenewalServiceGrpc.newBlockingStub(channel)
-                        .withInterceptors(PartyHeader.expecting(1 - party))
-                        .withDeadlineAfter(dialer.route().stretched(Limits.UNARY_DEADLINE))
-                        .getReadiness(GetReadinessRequest.newBuilder()
-                                .setSnapshotDigest(DeltaCodec.bytes(snapshot))
-                                .build())
-                        .getReady()) {
-                    return OtherPartyReadiness.READY;
-                }
-                otherwise = OtherPartyReadiness.NOT_READY;
-            } catch (StatusRuntimeException e) {
-                LOG.debug(
-                        "Coordinator {} does not say whether it is ready: {}",
-                        coordinator,
-                        e.getStatus().getCode());
-            } finally {
-                channel.shutdownNow();
-            }
+        List<OtherPartyReadiness> answers = AtOnce.ask(namedAndListed(), host -> readiness(host, snapshot));
+        return Stream.of(OtherPartyReadiness.READY, OtherPartyReadiness.NOT_READY)
+                .filter(answers::contains)
+                .findFirst()
+                .orElse(OtherPartyReadiness.AWAY);
+    }
+
+    private OtherPartyReadiness readiness(Endpoint coordinator, Bytes32 snapshot) {
+        ManagedChannel channel = dialer.channel(coordinator, Thread::startVirtualThread);
+        try {
+            boolean isReady = RenewalServiceGrpc.newBlockingStub(channel)
+                    .withInterceptors(PartyHeader.expecting(1 - party))
+                    .withDeadlineAfter(dialer.route().stretched(Limits.UNARY_DEADLINE))
+                    .getReadiness(GetReadinessRequest.newBuilder()
+                            .setSnapshotDigest(DeltaCodec.bytes(snapshot))
+                            .build())
+                    .getReady();
+            return isReady ? OtherPartyReadiness.READY : OtherPartyReadiness.NOT_READY;
+        } catch (StatusRuntimeException e) {
+            LOG.debug(
+                    "Coordinator {} does not say whether it is ready: {}",
+                    coordinator,
+                    e.getStatus().getCode());
+            return OtherPartyReadiness.AWAY;
+        } finally {
+            channel.shutdownNow();
         }
-        return otherwise;
     }
 
     private void requireUsable(Endpoint coordinator) {
@@ -197,20 +247,30 @@ public final class OtherPartyWatch {
     }
 
     private void ask(Endpoint coordinator) {
-        boolean wasSilent = failed.containsAll(polled);
         try {
             ClusterView view = read(coordinator);
-            if (last.view().isEmpty() || wasSilent) {
-                LOG.info("Party {} answers at {}", 1 - party, coordinator);
-            }
-            noteAnswer(coordinator, view);
+            note(coordinator, () -> noteAnswer(coordinator, view));
         } catch (RuntimeException e) {
-            noteFailure(coordinator, e);
+            note(coordinator, () -> noteFailure(coordinator, e));
         }
-        // The view's addresses may be out of this machine's reach, so they are left alone while a named one answers.
-        polled = named().stream().anyMatch(answering::containsKey) ? named() : namedAndListed();
-        next = (polled.indexOf(coordinator) + 1) % polled.size();
+    }
+
+    /** The view's addresses may be out of this machine's reach, so they are left alone while a named one answers. */
+    private void choosePolled() {
+        boolean namedAnswers = named().stream().anyMatch(host -> !failed.contains(host));
+        polled = namedAnswers ? named() : namedAndListed();
         answering.keySet().retainAll(polled);
+        failed.retainAll(polled);
+        unreachable.retainAll(polled);
+    }
+
+    private synchronized void note(Endpoint coordinator, Runnable outcome) {
+        if (!polled.contains(coordinator)) {
+            return;
+        }
+        boolean wasSilent = failed.containsAll(polled);
+        outcome.run();
+        choosePolled();
         boolean isSilent = failed.containsAll(polled);
         if (isSilent && !wasSilent) {
             LOG.warn("Party {} does not answer. {}", 1 - party, last.problem());
@@ -222,21 +282,31 @@ public final class OtherPartyWatch {
     }
 
     private void noteAnswer(Endpoint coordinator, ClusterView view) {
-        failed.clear();
+        if (last.view().isEmpty() || failed.containsAll(polled)) {
+            LOG.info("Party {} answers at {}", 1 - party, coordinator);
+        }
+        failed.remove(coordinator);
+        unreachable.remove(coordinator);
         isMisnamed = false;
         answering.put(coordinator, view);
-        ClusterView best = Stream.concat(Stream.of(view), answering.values().stream())
-                .filter(one -> !one.getZookeeperAway())
-                .findFirst()
+        ClusterView best = answering.values().stream()
+                .max(Comparator.comparing((ClusterView one) -> !one.getZookeeperAway())
+                        .thenComparingLong(ClusterView::getVersion))
                 .orElse(view);
         last = new Answer(Optional.of(best), clock.nanos(), "");
+        hosts.ifPresent(known -> known.list(best.getCoordinatorsList()));
     }
 
     private void noteFailure(Endpoint coordinator, RuntimeException cause) {
         failed.add(coordinator);
         answering.remove(coordinator);
-        boolean isNamed = named().contains(coordinator);
-        if (isNamed || last.problem().isEmpty()) {
+        if (NO_REPLY.contains(Status.fromThrowable(cause).getCode())) {
+            unreachable.add(coordinator);
+        } else {
+            unreachable.remove(coordinator);
+        }
+        boolean isNamed = configured.contains(coordinator);
+        if (isNamed || last.problem().isEmpty() || last.problem().equals(NOT_ASKED)) {
             String problem =
                     FailureCodec.fromStatus("Coordinator " + coordinator, cause).getMessage();
             last = new Answer(last.view(), last.nanos(), String.valueOf(problem));
@@ -247,28 +317,11 @@ public final class OtherPartyWatch {
     }
 
     private List<Endpoint> named() {
-        return settings.stream()
-                .flatMap(other -> other.coordinators().stream())
-                .distinct()
-                .toList();
+        return hosts.map(OtherHosts::named).orElse(List.of());
     }
 
     private List<Endpoint> namedAndListed() {
-        Stream<Endpoint> listed = last.view().stream()
-                .flatMap(view -> view.getCoordinatorsList().stream())
-                .limit(PartyName.MAX_HOSTS)
-                .flatMap(address -> usable(address).stream());
-        return Stream.concat(named().stream(), listed).distinct().toList();
-    }
-
-    private Optional<Endpoint> usable(String address) {
-        try {
-            Endpoint coordinator = PartyName.parse(address).endpoint();
-            requireUsable(coordinator);
-            return Optional.of(coordinator);
-        } catch (IllegalArgumentException | MorphogenException _) {
-            return Optional.empty();
-        }
+        return hosts.map(OtherHosts::namedAndListed).orElse(List.of());
     }
 
     /** Asks one coordinator for its view now. Fails with a MorphogenException, or with the status of the call. */

@@ -2,7 +2,6 @@ package org.morphogen.coordinator.upkeep.join;
 
 import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
-import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
@@ -10,10 +9,14 @@ import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.morphogen.coordinator.building.progress.BuildListener;
+import org.morphogen.coordinator.cluster.otherparty.AtOnce;
+import org.morphogen.coordinator.cluster.otherparty.MemberHost;
+import org.morphogen.coordinator.cluster.otherparty.OtherHosts;
 import org.morphogen.coordinator.cluster.transfer.CoordinatorSource;
 import org.morphogen.coordinator.fetch.SnapshotFetch;
 import org.morphogen.coordinator.fetch.SnapshotSource;
@@ -28,6 +31,7 @@ import org.morphogen.protocol.v1.JoinDescription;
 import org.morphogen.protocol.v1.JoinPreparation;
 import org.morphogen.protocol.v1.JoinServiceGrpc;
 import org.morphogen.protocol.v1.PairRequest;
+import org.morphogen.protocol.v1.PartyHost;
 import org.morphogen.protocol.v1.PrepareJoinRequest;
 import org.morphogen.protocol.v1.RenewedSnapshot;
 import org.morphogen.snapshot.SnapshotDirectory;
@@ -35,31 +39,49 @@ import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.Limits;
 import org.morphogen.transport.PartyDialer;
 import org.morphogen.transport.PartyName;
-import org.morphogen.transport.Route;
 
 /**
- * Calls the party that is being joined. Only a failure with the reason UNAVAILABLE is temporary: the party is away,
- * busy, or serves nothing yet. Thread-safe.
+ * Calls the party that is being joined, at those of its hosts that may get tokens. Only a failure with the reason UNAVAILABLE is
+ * temporary: the party is away, busy, or serves nothing yet. Thread-safe.
  */
 public final class JoinClient implements AutoCloseable {
-    private final List<Host> hosts = new ArrayList<>();
-    private final ClientInterceptor token;
+    private static final Duration CHECK_DEADLINE = Duration.ofSeconds(5);
+
+    private final OtherHosts hosts;
+    private final Map<Endpoint, ManagedChannel> channels = new ConcurrentHashMap<>();
+    private final String token;
     private final Path tokenFile;
     /** A saved snapshot lies on one coordinator's disk, so calls stay with a host until it fails. */
-    private volatile Host current;
-
-    private record Host(Endpoint endpoint, ManagedChannel channel) {}
+    private volatile Optional<MemberHost> current = Optional.empty();
 
     /** Reads the token, and connects when first used; fails with SETTINGS_INVALID. */
     public JoinClient(PartyName party, Path tokenFile) {
-        this(party.endpoints(), new PartyDialer(party.trust(), Route.DIRECT), tokenFile);
+        this(OtherHosts.of(party), tokenFile);
     }
 
-    public JoinClient(List<Endpoint> coordinators, PartyDialer dialer, Path tokenFile) {
-        this.token = JoinToken.sending(tokenFile);
+    public JoinClient(OtherHosts hosts, Path tokenFile) {
+        this.hosts = hosts;
+        this.token = JoinToken.read("token-file", tokenFile);
         this.tokenFile = tokenFile;
-        coordinators.forEach(host -> hosts.add(new Host(host, dialer.channel(host, Thread::startVirtualThread))));
-        this.current = hosts.getFirst();
+    }
+
+    /** Asks these hosts at once, and returns whether this is the join token of one of them. */
+    static boolean isAccepted(String token, List<MemberHost> members, PartyDialer dialer) {
+        return AtOnce.ask(members, member -> isAccepted(token, member, dialer)).contains(true);
+    }
+
+    private static boolean isAccepted(String token, MemberHost member, PartyDialer dialer) {
+        ManagedChannel channel = dialer.channel(member.endpoint(), Thread::startVirtualThread);
+        try {
+            var _ = stub(channel, member, token, dialer.route().stretched(CHECK_DEADLINE))
+                    .describe(DescribeJoinRequest.getDefaultInstance());
+            return true;
+        } catch (StatusRuntimeException e) {
+            // A party says that only to a caller with its token.
+            return FailureCodec.fromStatus(member.endpoint().toString(), e).reason() == FailureReason.NOT_SERVING;
+        } finally {
+            channel.shutdownNow();
+        }
     }
 
     /**
@@ -78,11 +100,17 @@ public final class JoinClient implements AutoCloseable {
         });
     }
 
-    /** Hands the token in this file to the party, so that it can join back. Fails like {@link #describe}. */
-    public void pair(Path ownToken) {
-        String token = JoinToken.read("joinToken", ownToken);
-        var _ = call(service ->
-                service.pair(PairRequest.newBuilder().setJoinToken(token).build()));
+    /**
+     * Hands the token in this file to the party, so that it can join back. Fails like {@link #describe}.
+     *
+     * @param removed this party's removed machines, which must never get that token
+     */
+    public void pair(Path ownToken, List<PartyHost> removed) {
+        PairRequest request = PairRequest.newBuilder()
+                .setJoinToken(JoinToken.read("joinToken", ownToken))
+                .addAllRemoved(removed)
+                .build();
+        var _ = call(service -> service.pair(request));
     }
 
     /** Fetches what the party has built at a renewal's block, unproved; empty while it is away or names nothing. */
@@ -129,46 +157,70 @@ public final class JoinClient implements AutoCloseable {
         });
     }
 
+    /** Returns the files of the host that has answered last. */
     SnapshotSource source(Bytes32 snapshot) {
-        Host host = current;
+        MemberHost host = current.or(() -> hosts.refresh().members().stream().findFirst())
+                .orElseThrow(() -> FailureReason.UNAVAILABLE.because("No member of that party answers."));
         return new CoordinatorSource(
                 host.endpoint(),
                 snapshot,
                 (request, deadline) -> within(host, deadline).fetch(request));
     }
 
-    private JoinServiceGrpc.JoinServiceBlockingStub within(Host host, Duration deadline) {
+    private JoinServiceGrpc.JoinServiceBlockingStub within(MemberHost host, Duration deadline) {
+        ManagedChannel channel =
+                channels.computeIfAbsent(host.endpoint(), to -> hosts.dialer().channel(to, Thread::startVirtualThread));
         // Callers pause between attempts themselves, and gRPC's own pause grows to two minutes.
-        host.channel().resetConnectBackoff();
-        return JoinServiceGrpc.newBlockingStub(host.channel())
-                .withInterceptors(token)
-                .withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS);
+        channel.resetConnectBackoff();
+        return stub(channel, host, token, deadline);
     }
 
+    private static JoinServiceGrpc.JoinServiceBlockingStub stub(
+            ManagedChannel channel, MemberHost host, String token, Duration deadline) {
+        return JoinServiceGrpc.newBlockingStub(channel)
+                .withCallCredentials(host.sending(JoinToken.header(token)))
+                .withDeadlineAfter(deadline);
+    }
+
+    /** Finds the living members by asking all hosts at once, and then calls one after the other: Prepare makes each save a copy. */
     private <T> T call(Function<JoinServiceGrpc.JoinServiceBlockingStub, T> call) {
         List<MorphogenException> failures = new ArrayList<>();
-        while (failures.size() < hosts.size()) {
-            Host host = current;
+        Optional<MemberHost> last = current.filter(host -> hosts.named().contains(host.endpoint()));
+        if (last.isPresent()) {
             try {
-                return call(host, call);
+                return call(last.get(), call);
             } catch (MorphogenException e) {
                 failures.add(e);
-                current = hosts.get((hosts.indexOf(host) + 1) % hosts.size());
             }
         }
-        // A refusal says more than a host that is off.
+        OtherHosts.Reached reached = hosts.refresh();
+        for (MemberHost host : reached.members()) {
+            try {
+                if (!last.equals(Optional.of(host))) {
+                    T answer = call(host, call);
+                    current = Optional.of(host);
+                    return answer;
+                }
+            } catch (MorphogenException e) {
+                failures.add(e);
+            }
+        }
+        // A member's word says more than a host that is off, and a refusal more than an outage.
+        if (failures.isEmpty()) {
+            reached.failures().forEach(failure -> failures.add(explained("The host", failure)));
+        }
         throw failures.stream()
                 .filter(failure -> failure.reason() != FailureReason.UNAVAILABLE)
                 .findFirst()
                 .orElse(failures.getLast());
     }
 
-    private <T> T call(Host host, Function<JoinServiceGrpc.JoinServiceBlockingStub, T> call) {
-        Endpoint party = host.endpoint();
+    private <T> T call(MemberHost host, Function<JoinServiceGrpc.JoinServiceBlockingStub, T> call) {
+        String party = host.endpoint().toString();
         try {
             return call.apply(within(host, Limits.UNARY_DEADLINE));
         } catch (StatusRuntimeException e) {
-            throw explained(party, FailureCodec.fromStatus(party.toString(), e));
+            throw explained(party, FailureCodec.fromStatus(party, e));
         } catch (IllegalArgumentException e) {
             throw FailureReason.PARTY_MISBEHAVES
                     .because(party + " sent an invalid answer: " + e.getMessage() + ".")
@@ -176,7 +228,7 @@ public final class JoinClient implements AutoCloseable {
         }
     }
 
-    private MorphogenException explained(Endpoint party, MorphogenException failure) {
+    private MorphogenException explained(String party, MorphogenException failure) {
         FailureReason reason = failure.reason();
         String message = String.valueOf(failure.getMessage());
         if (Throwables.getCausalChain(failure).stream().anyMatch(CertificateException.class::isInstance)) {
@@ -208,6 +260,6 @@ public final class JoinClient implements AutoCloseable {
 
     @Override
     public void close() {
-        hosts.forEach(host -> host.channel().shutdownNow());
+        channels.values().forEach(ManagedChannel::shutdownNow);
     }
 }

@@ -44,7 +44,7 @@ public final class JoinEndpoint extends JoinServiceGrpc.JoinServiceImplBase {
 
     private final int party;
     private final JoinSnapshots snapshots;
-    private final Path receivedToken;
+    private final Pairing pairing;
     private final Runnable onPrepare;
     private final Supplier<List<SnapshotDirectory>> renewed;
     private final FairShares transfers = new FairShares(MAX_TRANSFERS, FairShares.Victim.IDLEST);
@@ -56,10 +56,10 @@ public final class JoinEndpoint extends JoinServiceGrpc.JoinServiceImplBase {
     private JoinEndpoint(
             int party,
             JoinSnapshots snapshots,
-            Path receivedToken,
+            Pairing pairing,
             Runnable onPrepare,
             Supplier<List<SnapshotDirectory>> renewed) {
-        this.receivedToken = receivedToken;
+        this.pairing = pairing;
         this.onPrepare = onPrepare;
         this.renewed = renewed;
         this.party = party;
@@ -71,10 +71,10 @@ public final class JoinEndpoint extends JoinServiceGrpc.JoinServiceImplBase {
             int party,
             JoinSnapshots snapshots,
             Path tokenFile,
-            Path receivedToken,
+            Pairing pairing,
             Runnable onPrepare,
             Supplier<List<SnapshotDirectory>> renewed) {
-        return JoinToken.guarding(new JoinEndpoint(party, snapshots, receivedToken, onPrepare, renewed), tokenFile);
+        return JoinToken.guarding(new JoinEndpoint(party, snapshots, pairing, onPrepare, renewed), tokenFile);
     }
 
     @Override
@@ -114,7 +114,7 @@ public final class JoinEndpoint extends JoinServiceGrpc.JoinServiceImplBase {
 
     @Override
     public void pair(PairRequest request, StreamObserver<PairResponse> reply) {
-        JoinToken.store(request.getJoinToken(), receivedToken);
+        pairing.accept(request);
         reply.onNext(PairResponse.getDefaultInstance());
         reply.onCompleted();
     }

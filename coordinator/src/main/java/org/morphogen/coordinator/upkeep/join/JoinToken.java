@@ -1,13 +1,11 @@
 package org.morphogen.coordinator.upkeep.join;
 
 import io.grpc.BindableService;
-import io.grpc.ClientInterceptor;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
-import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
@@ -109,11 +107,16 @@ public final class JoinToken {
                 .toList();
     }
 
-    /** Stores a token in a file that only this user can read. */
-    static synchronized void store(String token, Path file) {
+    /** Fails with REQUEST_INVALID unless a caller has sent a token. */
+    static String requireValid(String token) {
         if (!TOKEN.matcher(token).matches()) {
             throw FailureReason.REQUEST_INVALID.because("join_token: is not a valid token.");
         }
+        return token;
+    }
+
+    /** Stores a token in a file that only this user can read. */
+    static synchronized void store(String token, Path file) {
         try {
             DurableFile.writePrivate(file, token + "\n");
         } catch (IOException e) {
@@ -123,10 +126,10 @@ public final class JoinToken {
         }
     }
 
-    static ClientInterceptor sending(Path file) {
+    static Metadata header(String token) {
         Metadata headers = new Metadata();
-        headers.put(HEADER, read("token-file", file));
-        return MetadataUtils.newAttachHeadersInterceptor(headers);
+        headers.put(HEADER, token);
+        return headers;
     }
 
     /** Returns the service, which then refuses calls without the token. The file is read again when it changes. */

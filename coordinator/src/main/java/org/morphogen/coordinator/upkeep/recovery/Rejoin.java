@@ -12,7 +12,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.morphogen.coordinator.building.SnapshotVerifier;
-import org.morphogen.coordinator.cluster.otherparty.OtherPartySettings;
+import org.morphogen.coordinator.cluster.otherparty.OtherHosts;
 import org.morphogen.coordinator.upkeep.join.JoinClient;
 import org.morphogen.coordinator.upkeep.join.JoinFetch;
 import org.morphogen.coordinator.upkeep.join.JoinOffer;
@@ -35,7 +35,7 @@ import org.morphogen.transport.Endpoint;
 public record Rejoin(
         RecoverFrom allowed,
         int party,
-        Optional<OtherPartySettings> other,
+        Optional<OtherHosts> other,
         Supplier<List<Path>> tokens,
         OwnChain chain,
         RecoveryFolders folders,
@@ -112,14 +112,11 @@ public record Rejoin(
     }
 
     private JoinClient connect(Path token) {
-        OtherPartySettings named = other.orElseThrow();
-        return new JoinClient(named.coordinators(), named.newDialer(), token);
+        return new JoinClient(other.orElseThrow(), token);
     }
 
     private String otherName() {
-        return other.orElseThrow().coordinators().stream()
-                .map(Endpoint::toString)
-                .collect(Collectors.joining(","));
+        return other.orElseThrow().named().stream().map(Endpoint::toString).collect(Collectors.joining(","));
     }
 
     private void check(JoinOffer offer, Terms terms, URI client) {

@@ -75,7 +75,12 @@ class JoinFetchTest {
             }
         };
         BindableService service = JoinEndpoint.guarded(
-                1, snapshots, token, JoinToken.receivedIn(folder), () -> {}, () -> List.of(party.published));
+                1,
+                snapshots,
+                token,
+                new Pairing(JoinToken.receivedIn(folder), Optional.empty()),
+                () -> {},
+                () -> List.of(party.published));
         serve(List.of(() -> ServerInterceptors.intercept(service, counting)));
     }
 
@@ -127,10 +132,10 @@ class JoinFetchTest {
         Path own = Files.writeString(folder.resolve("own"), "fedcba9876543210");
         Path received = JoinToken.receivedIn(folder);
         try (JoinClient stranger = new JoinClient(new PartyName(endpoint, false), own)) {
-            assertFails(() -> stranger.pair(own), FailureReason.NOT_ALLOWED, "token");
+            assertFails(() -> stranger.pair(own, List.of()), FailureReason.NOT_ALLOWED, "token");
         }
         assertThat(received).doesNotExist();
-        client.pair(own);
+        client.pair(own, List.of());
         assertThat(received).hasContent("fedcba9876543210");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(received)))
                 .isEqualTo("rw-------");

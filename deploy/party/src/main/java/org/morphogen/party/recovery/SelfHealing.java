@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -12,8 +13,10 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.SynchronousQueue;
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.party.acme.AcmeCertificate;
 import org.morphogen.party.machines.Machines;
 import org.morphogen.party.member.CoordinatorPoll;
+import org.morphogen.party.member.LocalMember;
 import org.morphogen.party.notify.PartyHealth;
 import org.morphogen.party.servers.PartyServers;
 import org.morphogen.party.settings.PartyFolder;
@@ -77,6 +80,9 @@ public final class SelfHealing implements AutoCloseable {
 
     public void start() {
         tasks.add(PeriodicTask.start("healing", MonotonicClock.SYSTEM, INTERVAL, this::step));
+        if (machines.member().isOpen()) {
+            tasks.add(PeriodicTask.start("hosts", MonotonicClock.SYSTEM, INTERVAL, this::stateHosts));
+        }
         if (options.other().isPresent() && !options.noRejoin()) {
             TokenExchange exchange = new TokenExchange(options, folder);
             if (Files.exists(folder.paired()) && exchange.tokens().isEmpty()) {
@@ -86,9 +92,22 @@ public final class SelfHealing implements AutoCloseable {
             }
             tasks.add(PeriodicTask.start("tokens", MonotonicClock.SYSTEM, INTERVAL, () -> {
                 if (machines.isInStep()) {
-                    exchange.sendIfDue();
+                    exchange.sendIfDue(machines.member().roster());
                 }
             }));
+        }
+    }
+
+    private void stateHosts() {
+        LocalMember member = machines.member();
+        Optional<Path> certificate = options.certificate()
+                .or(() -> Optional.of(options)
+                        .filter(PartyOptions::isPublic)
+                        .map(_ -> AcmeCertificate.fileOf(options.acme(folder))));
+        try {
+            new OwnHosts(folder.member(), folder.snapshots(), certificate).state(member.roster(), member.self());
+        } catch (IOException | MorphogenException e) {
+            progress.warnOnce("The party cannot tell the other one which machines it has: " + e.getMessage());
         }
     }
 

@@ -9,6 +9,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.morphogen.coordinator.cluster.otherparty.HostFile;
+import org.morphogen.coordinator.cluster.otherparty.HostStore;
+import org.morphogen.coordinator.cluster.otherparty.OtherHosts;
 import org.morphogen.coordinator.cluster.placement.Forecast;
 import org.morphogen.coordinator.upkeep.join.JoinClient;
 import org.morphogen.coordinator.upkeep.join.JoinOffer;
@@ -19,8 +22,10 @@ import org.morphogen.party.servers.SnapshotCommands;
 import org.morphogen.party.servers.Supervisor;
 import org.morphogen.party.settings.PartyFolder;
 import org.morphogen.party.status.PartyProgress;
+import org.morphogen.protocol.v1.OtherPartyRecord;
 import org.morphogen.runtime.disk.DurableFile;
 import org.morphogen.transport.Backoff;
+import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.PartyName;
 
 /** A snapshot that is fetched from the other party, and verified against the operator's own execution client. */
@@ -41,7 +46,7 @@ record JoinedSnapshot(
     private JoinOffer awaitOffer() throws InterruptedException {
         String shown = "";
         for (int failures = 1; ; failures++) {
-            try (JoinClient other = new JoinClient(first, token)) {
+            try (JoinClient other = new JoinClient(hosts(), token)) {
                 return other.describe();
             } catch (MorphogenException e) {
                 if (!e.reason().isRetryableAtAnotherReplica()) {
@@ -75,6 +80,25 @@ record JoinedSnapshot(
         DurableFile.move(fetched(), folder.firstSnapshot());
     }
 
+    /** They are stored, so that a join which is resumed does not depend on the host that was named. */
+    private OtherHosts hosts() {
+        HostFile file = HostFile.in(commands.folder().snapshots());
+        return OtherHosts.of(first, new HostStore() {
+            @Override
+            public Optional<OtherPartyRecord> read() {
+                return file.read();
+            }
+
+            @Override
+            public void write(OtherPartyRecord record) {
+                // The first version has only what the options say.
+                if (record.getVersion() > 0) {
+                    file.write(record);
+                }
+            }
+        });
+    }
+
     private Path fetched() {
         return commands.folder().unverified().resolve(PartyFolder.FIRST_SNAPSHOT);
     }
@@ -83,7 +107,11 @@ record JoinedSnapshot(
         Files.createDirectories(commands.folder().unverified());
         if (!Files.exists(fetched())) {
             progress.phase("Fetching the snapshot.");
-            String[] command = {"fetch", first.toString(), "--token-file=" + token, "--out=" + fetched()};
+            List<Endpoint> named =
+                    hosts().named().stream().limit(PartyName.MAX_HOSTS).toList();
+            String[] command = {
+                "fetch", new PartyName(named, first.tls()).toString(), "--token-file=" + token, "--out=" + fetched()
+            };
             SnapshotCommands.requireDone("The fetch", commands.run(Optional.empty(), command));
         }
     }
