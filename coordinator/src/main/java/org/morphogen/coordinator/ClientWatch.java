@@ -5,7 +5,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.curator.framework.CuratorFramework;
 import org.morphogen.coordinator.cluster.membership.CoordinatorRegistration;
+import org.morphogen.coordinator.cluster.otherparty.HostFile;
+import org.morphogen.coordinator.cluster.otherparty.HostZnode;
 import org.morphogen.coordinator.cluster.otherparty.OtherPartySettings;
 import org.morphogen.coordinator.cluster.otherparty.OtherPartyWatch;
 import org.morphogen.coordinator.cluster.transfer.SnapshotLibrary;
@@ -37,6 +40,7 @@ final class ClientWatch implements AutoCloseable {
     /** Creates an object that does nothing until {@link #start}. Fails with SETTINGS_INVALID. */
     ClientWatch(
             CoordinatorSettings settings,
+            CuratorFramework client,
             ClusterState cluster,
             SnapshotLibrary library,
             ServedBlocks blocks,
@@ -47,7 +51,16 @@ final class ClientWatch implements AutoCloseable {
         this.otherParty = new OtherPartyWatch(
                 settings.party(),
                 settings.otherParty(),
-                settings.supervisedBy().isPresent(),
+                List.of(
+                        HostFile.in(settings.snapshots()),
+                        new HostZnode(
+                                client,
+                                cluster.paths().root(),
+                                settings.otherParty()
+                                        .map(OtherPartySettings::coordinators)
+                                        .orElse(List.of()))),
+                // With a join token, a party renews by itself.
+                settings.supervisedBy().isPresent() || settings.joinToken().isPresent(),
                 timings.otherPartyTimeout(),
                 timings.clock());
         PartyDialer other =

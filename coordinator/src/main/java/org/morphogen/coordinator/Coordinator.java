@@ -140,7 +140,7 @@ public final class Coordinator implements AutoCloseable {
             this.archiving = parts.add(new BlockArchiving(settings, cluster.membership()));
             this.servedBlocks = parts.add(
                     new ServedBlocks(cluster.view(), settings.chain()::openNodes, archiving.near(), timings.clock()));
-            this.clients = new ClientWatch(settings, cluster, library, servedBlocks, timings);
+            this.clients = new ClientWatch(settings, client, cluster, library, servedBlocks, timings);
             this.state = partyState(admissions);
             this.metrics = new ProcessMetrics(settings.snapshots());
             this.maintenance = new Maintenance(
@@ -152,7 +152,7 @@ public final class Coordinator implements AutoCloseable {
                     machines,
                     codeLimit,
                     chainFacts,
-                    new NextBlock(settings.chain(), archiving.sources()),
+                    new NextBlock(settings.chain(), archiving.sources(clients.otherParty())),
                     timings.clock(),
                     metrics.registry());
             this.joining = new Joining(
@@ -289,7 +289,7 @@ public final class Coordinator implements AutoCloseable {
                 : NoRounds.service();
         open.add(PartyHeader.withParty(settings.party(), rounds));
         archiving.service().ifPresent(service -> open.add(PartyHeader.withParty(settings.party(), service)));
-        joining.service().ifPresent(open::add);
+        open.addAll(joining.services());
         return List.copyOf(open);
     }
 
@@ -391,7 +391,7 @@ public final class Coordinator implements AutoCloseable {
                 machines::replicas,
                 settings.admission(),
                 settings.chain(),
-                archiving.sources(),
+                archiving.sources(clients.otherParty()),
                 codeLimit,
                 changeLists,
                 chainFacts,

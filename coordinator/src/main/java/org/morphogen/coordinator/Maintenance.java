@@ -11,9 +11,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
 import org.morphogen.coordinator.admin.PartyStateReader;
-import org.morphogen.coordinator.cluster.otherparty.OtherPartySettings;
+import org.morphogen.coordinator.cluster.otherparty.OtherHosts;
 import org.morphogen.coordinator.cluster.transfer.MissingSnapshots;
 import org.morphogen.coordinator.cluster.transfer.SnapshotLibrary;
 import org.morphogen.coordinator.feed.live.StateLookup;
@@ -29,6 +30,7 @@ import org.morphogen.coordinator.health.condition.Fallbacks;
 import org.morphogen.coordinator.health.condition.MaintenanceState;
 import org.morphogen.coordinator.health.condition.SnapshotReach;
 import org.morphogen.coordinator.health.condition.Supervision;
+import org.morphogen.coordinator.health.probe.RemovedNames;
 import org.morphogen.coordinator.store.SnapshotStore;
 import org.morphogen.coordinator.upkeep.backup.BackupFetch;
 import org.morphogen.coordinator.upkeep.backup.BackupStart;
@@ -89,6 +91,7 @@ final class Maintenance implements AutoCloseable {
     private final Optional<Backups> backups;
     private final ExecutionClientWatch executionClients;
     private final ChainFactsWatch chainFacts;
+    private final RemovedNames removedNames;
 
     /**
      * Creates an object that does nothing until {@link #start}.
@@ -143,6 +146,7 @@ final class Maintenance implements AutoCloseable {
                 state.otherParty(),
                 () -> control.get().map(leading -> leading.term().number()).orElse(0L),
                 registry);
+        this.removedNames = new RemovedNames(settings.probe(), machines::list, cluster.view()::known);
         this.missing = missingSnapshots();
         this.backups = backups(client);
         backups.ifPresent(made -> made.measure(registry));
@@ -179,7 +183,7 @@ final class Maintenance implements AutoCloseable {
         Rejoin rejoin = new Rejoin(
                 settings.recoverFrom(),
                 settings.party(),
-                settings.otherParty(),
+                state.otherParty().hosts(),
                 this::otherTokens,
                 new OwnChain(settings.chain().executionClients()),
                 folders,
@@ -206,15 +210,14 @@ final class Maintenance implements AutoCloseable {
         if (settings.otherParty().isEmpty() || settings.ethereumNode().isEmpty()) {
             return MissedRenewal.NO_SOURCE;
         }
-        OtherPartySettings other = settings.otherParty().get();
+        OtherHosts other = state.otherParty().hosts().orElseThrow();
         return new MissedRenewal(
                 (block, maxBytes, out, progress) -> {
                     List<Path> tokens = otherTokens();
                     if (tokens.isEmpty()) {
                         return Optional.empty();
                     }
-                    try (JoinClient client =
-                            new JoinClient(other.coordinators(), other.newDialer(), tokens.getFirst())) {
+                    try (JoinClient client = new JoinClient(other, tokens.getFirst())) {
                         return client.fetchRenewal(block, maxBytes, out, progress);
                     }
                 },
@@ -303,7 +306,8 @@ final class Maintenance implements AutoCloseable {
                 comparison.differences(),
                 load,
                 executionClients.unknownFork(),
-                chainFacts.warnings(),
+                Stream.concat(chainFacts.warnings().stream(), removedNames.warnings().stream())
+                        .toList(),
                 fallbacks(),
                 recovery.status(),
                 recovery.problems(),
@@ -369,6 +373,7 @@ final class Maintenance implements AutoCloseable {
         tasks.add(PeriodicTask.start("missing-snapshots", clock, INTERVAL, missing::fetchAll));
         tasks.add(PeriodicTask.start("renewal", clock, Renewal.INTERVAL, renewal::tryStep));
         tasks.add(PeriodicTask.start("snapshot-reach", clock, SnapshotReach.INTERVAL, reach::poll));
+        tasks.add(PeriodicTask.start("removed-names", clock, RemovedNames.INTERVAL, removedNames::poll));
         if (settings.recoverFrom() != RecoverFrom.NONE) {
             tasks.add(PeriodicTask.start("recovery", clock, Recovery.INTERVAL, recovery::step));
         }

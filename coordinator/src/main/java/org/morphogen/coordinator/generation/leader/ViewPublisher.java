@@ -13,6 +13,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.morphogen.coordinator.cluster.membership.CoordinatorRegistration;
 import org.morphogen.coordinator.cluster.membership.Membership;
+import org.morphogen.coordinator.cluster.otherparty.OtherPartyWatch;
 import org.morphogen.coordinator.following.blocks.ChainFactsWatch;
 import org.morphogen.coordinator.following.blocks.ChangeLists;
 import org.morphogen.coordinator.following.epoch.ChainFollowerStatus;
@@ -64,6 +65,7 @@ final class ViewPublisher {
     private final CodeLimit codeLimit;
     private final ChangeLists changeLists;
     private final ChainFactsWatch chainFacts;
+    private final OtherPartyWatch otherParty;
 
     /** How long a new leader waits for nodes to register before it writes the cluster view. */
     private final Duration registrationTimeout;
@@ -79,6 +81,7 @@ final class ViewPublisher {
         this.membership = context.membership();
         this.codeLimit = context.codeLimit();
         this.changeLists = context.changeLists();
+        this.otherParty = context.otherParty();
         this.chainFacts = context.chainFacts();
         this.registrationTimeout = context.timings().placementTimeout();
     }
@@ -152,6 +155,7 @@ final class ViewPublisher {
                 .setMaxCodeBytes(codeLimit.after(store.view()));
         chainFacts.state(view, lastView());
         nameCoordinators(view);
+        otherParty.state(view);
         if (store.served().isEmpty() && hasServed()) {
             return Optional.of(view.setPaused(store.staging().isPresent() ? REPLACING : LOST)
                     .build());

@@ -14,7 +14,7 @@ public record GenerationNeed(Kind kind, String why) {
         CERTAIN,
         /**
          * It is not known whether clients need the generation: at the moment the other party does not answer or serves
-         * nothing, or {@code morphogen party} has not been told its name.
+         * nothing, or a party that renews by itself has not been told its name.
          */
         UNKNOWN,
         /** It cannot be known whether clients need the generation, because the settings do not name the other party. */
