@@ -1,4 +1,5 @@
 import type { Account, Block } from './read/account.js';
+import { type HostMemory, hostsKey } from './view/agreed-hosts.js';
 import { type BlockChoice, epochOf } from './view/agreement.js';
 import { BlockAges, clientRule } from './view/block-ages.js';
 import type { BlockHeader } from './view/block-header.js';
@@ -111,7 +112,7 @@ export class Client implements Reader {
   private readonly asked = new AbortController();
 
   /** Use `connect`. */
-  constructor(settings: Settings<PartyNames>) {
+  constructor(settings: Settings<PartyNames>, hosts?: HostMemory) {
     const coordinators = urlsOf(settings.parties).map((urls) => urls.map(webSocketUrl)) as [string[], string[]];
     if (coordinators.length !== 2 || coordinators.some((urls) => urls.length === 0)) {
       throw new MorphogenError('REQUEST_INVALID', 'parties: name a coordinator of each party.');
@@ -142,12 +143,18 @@ export class Client implements Reader {
       webSocket,
       tor,
     }));
-    this.parties = [new Party(doors[0], coordinators[0]), new Party(doors[1], coordinators[1])];
+    const partyOf = (party: number): Party =>
+      new Party(
+        doors[party],
+        coordinators[party],
+        hosts?.recall(hostsKey(coordinators[party], coordinators[1 - party])),
+      );
+    this.parties = [partyOf(0), partyOf(1)];
     const nodesOf = (party: number): Nodes =>
       new Nodes(doors[party], schemeOf(coordinators[party]), this.parties[party].reachability);
     this.nodes = [nodesOf(0), nodesOf(1)];
     this.blockParts = new BlockPartFetcher(this.parties);
-    this.views = new CommonViews(this.parties, coordinators);
+    this.views = new CommonViews(this.parties, coordinators, hosts);
     this.lookups = new Lookups(this.views, this.nodes, new Overflows(this.nodes), undefined, roundPause);
     this.corruption = new CorruptionLimit(settings.notes ?? usualNotes());
   }

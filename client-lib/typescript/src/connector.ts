@@ -2,6 +2,7 @@ import { Client, type Settings } from './client.js';
 import { MorphogenError } from './failure.js';
 import { type AnyNotes, openNotes } from './read/note-cache.js';
 import type { PartyNames } from './transport/party-name.js';
+import type { HostMemory } from './view/agreed-hosts.js';
 
 const NOT_SETTINGS = {
   proxy: "Use 'tor', as docs/provider.md shows.",
@@ -32,12 +33,15 @@ export class Connector {
   client: Client;
   private otherOrder: Settings<PartyNames> | undefined;
 
-  constructor(settings: Settings<PartyNames>) {
+  constructor(
+    settings: Settings<PartyNames>,
+    private readonly hosts?: HostMemory,
+  ) {
     const { parties } = settings;
     const areNames = parties.every((party) => typeof party === 'string');
     // A party sees a wrong guess. So all users guess alike, and the order of their names does not tell them apart.
     const guess = areNames && parties[0] > parties[1] ? swapped(settings) : settings;
-    this.client = new Client(guess);
+    this.client = new Client(guess, hosts);
     this.otherOrder = areNames ? swapped(guess) : undefined;
   }
 
@@ -49,7 +53,7 @@ export class Connector {
         throw new MorphogenError('PARTY_MISBEHAVES', 'The parties are swapped: list party 0 first.', { party: '0' });
       }
       this.close();
-      this.client = new Client(otherOrder);
+      this.client = new Client(otherOrder, this.hosts);
     }
     await this.client.prepare();
   }

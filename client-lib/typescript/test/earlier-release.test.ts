@@ -1,10 +1,12 @@
 // The provider goes on with the notes of each earlier release. The gateway's test of the same name reads the same records.
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { BeaconApi } from '../src/consensus/beacon-api.js';
 import { ChainConfig } from '../src/consensus/chain-config.js';
 import { LightClient } from '../src/consensus/light-client.js';
+import { hostsKey } from '../src/view/agreed-hosts.js';
+import { openHosts } from '../src/wallet/state/stored-hosts.js';
 import { Story } from './story/story.js';
 import { vectors } from './vectors.js';
 
@@ -45,6 +47,22 @@ if (process.env.RECORD_RELEASE) {
     );
   }
 }
+
+test('the hosts that this version and each recorded release have stored are recalled', async () => {
+  const folder = '../../proto/src/test/resources/releases';
+  const [key, hosts] = [hostsKey(['wss://pir.a.example'], ['wss://pir.b.example']), ['pir2.a.example:443']];
+  const open = (notes: Record<string, string>) =>
+    openHosts({ getItem: (name) => notes[name] ?? null, setItem: (name, value) => (notes[name] = value) }, {});
+  const own = {};
+  (await open(own))!.keep(key, hosts);
+  if (process.env.RECORD_RELEASE) {
+    writeFileSync(`${folder}/${process.env.RECORD_RELEASE}-provider-hosts.json`, `${JSON.stringify(own)}\n`);
+  }
+  const records = readdirSync(folder).filter((name) => name.endsWith('-provider-hosts.json'));
+  for (const notes of [own, ...records.map((name) => vectors(`../releases/${name}`))]) {
+    assert.deepEqual((await open(notes))!.recall(key), hosts);
+  }
+});
 
 function goOn(release: string, kind: string): Promise<void> {
   const story = vectors(`wallet/earlier-${kind}.json`);

@@ -59,15 +59,21 @@ export class Party {
   /** Since when all coordinators have sent older views than the newest, and how many have. */
   private older = { since: 0, count: 0 };
 
-  /** With those of the view, which could mark a client and so are never stored. The last to answer comes first. */
+  /** Those of `stored`, once the configured ones have failed at the start. */
+  private recalled: readonly string[] = [];
+  /** With those of the view, and the recalled ones. The last to answer comes first. */
   private coordinators: readonly string[];
   /** When no coordinator that answered had ZooKeeper. For a while after that, lookups do not wait for the next try. */
   private settledAt = -Infinity;
 
-  /** @param configured where the coordinators are, e.g. `wss://party.example:7200` */
+  /**
+   * @param configured where the coordinators are, e.g. `wss://party.example:7200`
+   * @param stored where they were at an earlier start, each as host:port
+   */
   constructor(
     private readonly door: Door,
     private readonly configured: readonly string[],
+    private stored: readonly string[] = [],
   ) {
     this.coordinators = configured;
     this.pool = new ConnectionPool(door);
@@ -76,7 +82,9 @@ export class Party {
   /** Replaces the coordinators that the view has named, each as host:port. */
   learn(names: readonly string[]): void {
     const { configured, coordinators, door } = this;
-    const urls = names.map((name) => new URL(urlIn(configured[0].split(':')[0], name, door.tor)).origin);
+    const urls = [...names, ...this.recalled].map(
+      (name) => new URL(urlIn(configured[0].split(':')[0], name, door.tor)).origin,
+    );
     const all = [...configured, ...urls.filter((url) => door.tor || !isOnion(url))];
     this.coordinators = [...new Set([...coordinators.filter((url) => all.includes(url)), ...all])];
     if (this.watch !== undefined && this.prefersAnother(this.newest)) {
@@ -97,7 +105,9 @@ export class Party {
       this.dropConnections(this.watch.url, Infinity);
     }
     if (performance.now() >= this.dueAt) {
-      this.asking ??= this.askCoordinators().finally(() => (this.asking = undefined));
+      this.asking ??= (this.stored.length > 0 ? this.askAtStart() : this.askCoordinators()).finally(
+        () => (this.asking = undefined),
+      );
       this.asking.catch(() => {});
       if (Math.abs(Date.now() - this.settledAt) >= SILENCE_MILLIS) {
         await this.asking;
@@ -179,6 +189,24 @@ export class Party {
     this.isClosed = true;
     this.stopWatching();
     this.pool.close();
+  }
+
+  /** A stored name could mark this client, so it is used only once no configured host has a view to go on with. */
+  private async askAtStart(): Promise<void> {
+    const { stored, configured } = this;
+    await this.askCoordinators();
+    this.stored = [];
+    if (!this.isClosed && (!this.newest?.generations.length || this.newest.isZooKeeperAway === true)) {
+      this.recalled = stored;
+      this.learn([]);
+      const others = this.coordinators.filter((url) => !configured.includes(url));
+      if (others.length > 0) {
+        this.stopWatching();
+        this.coordinators = [...others, ...configured];
+        this.newest = this.outage = undefined;
+        await this.askCoordinators();
+      }
+    }
   }
 
   /** Asks all coordinators; or, if all have failed, the one whose turn it is. */

@@ -1,3 +1,4 @@
+import { type HostMemory, keepAgreedHosts } from './agreed-hosts.js';
 import { type Agreement, agreementOf } from './agreement.js';
 import { asFailure, type MorphogenError } from '../failure.js';
 import { type Manifest, readManifest, requireCoverage } from './manifest.js';
@@ -30,6 +31,7 @@ export class CommonViews {
   constructor(
     private readonly parties: readonly [Party, Party],
     private readonly coordinators: readonly [string[], string[]],
+    private readonly hosts?: HostMemory,
   ) {}
 
   /** Returns what both parties agree on now. Cheap unless a view has changed. */
@@ -57,6 +59,9 @@ export class CommonViews {
     const manifest = await this.manifestOf(agreement.generations[0].snapshot);
     agreement.generations.forEach((generation, party) => requireCoverage(party, generation, manifest));
     this.last = { views, agreement, manifest };
+    if (this.hosts !== undefined) {
+      keepAgreedHosts(this.hosts, this.coordinators, views);
+    }
     return this.last;
   }
 

@@ -71,6 +71,8 @@ export interface PartyView {
   readonly chain: StatedChain;
   /** host:port of its coordinators, for WebSockets. */
   readonly coordinators?: readonly string[];
+  /** The same of the other party, as this one states them. */
+  readonly otherCoordinators?: readonly string[];
   /** Whether the sender says that another coordinator may have a newer view. */
   readonly isZooKeeperAway?: boolean;
   /** Newest first. */
@@ -105,6 +107,7 @@ export function readView(party: number, encoded: Uint8Array, previous?: PartyVie
       chainId: view.chainId > 0 && view.chainId <= Number.MAX_SAFE_INTEGER ? Number(view.chainId) : undefined,
       chain: statedBy(view),
       coordinators: view.webCoordinators.slice(0, MAX_HOSTS).filter(Boolean).map(endpointOf),
+      otherCoordinators: view.otherWebCoordinators.slice(0, MAX_HOSTS).filter(Boolean).map(endpointOf),
       isZooKeeperAway: view.zookeeperAway,
       generations: serving === undefined ? [] : [serving, ...earlier].map((served) => readGeneration(served, previous)),
     };

@@ -18,6 +18,7 @@ import { quantity } from './rpc/parameters.js';
 import { ProviderError } from './rpc/rpc-error.js';
 import { requireValid, type WalletSettings } from './settings.js';
 import { type Continuity, type Peers, WalletNode } from './wallet-node.js';
+import { openHosts } from './state/stored-hosts.js';
 import { WalletNotes } from './wallet-notes.js';
 import { ProviderEvm } from './worker/provider-evm.js';
 
@@ -88,7 +89,8 @@ export async function connectProvider(settings: WalletSettings<PartyNames, AnyNo
     [IF_CURRENT]: (number: number, hash: Hex) => consensus?.currentStateRootOf(number, hash),
   });
   const headers = settings.consensus === undefined ? settings.headers : verified;
-  const connect = (): PartyLink => new PartyLink(new Connector({ ...settings, notes, headers }));
+  const hosts = await openHosts(notes, settings);
+  const connect = (): PartyLink => new PartyLink(new Connector({ ...settings, notes, headers }, hosts));
   const link = connect();
   try {
     if (!settings.startOffline) {

@@ -54,6 +54,8 @@ export interface Behaviour {
   fork?: string;
   /** The coordinators that the view names, and those that have lost ZooKeeper at version 6. */
   coordinators?: string[];
+  /** What it states as the other party's. */
+  otherCoordinators?: string[];
   withoutZooKeeper?: string[];
   /** How many of the newest blocks it lacks. */
   lag?: number;
@@ -286,6 +288,7 @@ export class FakeParty {
       party: this.party,
       version: zookeeperAway ? 6n : BigInt(this.behaviour.version ?? 7),
       webCoordinators: this.behaviour.coordinators ?? [],
+      otherWebCoordinators: this.behaviour.otherCoordinators ?? [],
       zookeeperAway,
       serving: {
         generation: BigInt(3 + this.party),

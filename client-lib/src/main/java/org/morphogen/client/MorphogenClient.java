@@ -25,6 +25,7 @@ import org.morphogen.client.internal.round.OpenRound;
 import org.morphogen.client.internal.round.PartyRounds;
 import org.morphogen.client.internal.state.LinkedHeaders;
 import org.morphogen.client.internal.state.StateReader;
+import org.morphogen.client.internal.view.AgreedHosts;
 import org.morphogen.client.internal.view.BlockAges;
 import org.morphogen.client.internal.view.BlockPartFetcher;
 import org.morphogen.client.internal.view.CommonView;
@@ -201,12 +202,25 @@ public final class MorphogenClient implements AutoCloseable {
      * party then has the number that it states first, for the client's life.
      */
     public static MorphogenClient connectInAnyOrder(ClientSettings settings) {
-        return open(settings, true, Optional.empty(), Choices.usual(settings), QueryObserver.NONE);
+        return connectInAnyOrderRemembering(settings, HostMemory.NONE);
     }
 
     /** Connects like {@link #connectInAnyOrder(ClientSettings)}, and checks proofs against headers from this source. */
     public static MorphogenClient connectInAnyOrder(ClientSettings settings, HeaderSource headers) {
-        return open(settings, true, Optional.of(headers), Choices.usual(settings), QueryObserver.NONE);
+        return open(settings, true, Optional.of(headers), Choices.usual(settings), QueryObserver.NONE, HostMemory.NONE);
+    }
+
+    /**
+     * Connects like {@link #connect(ClientSettings)}, and keeps each party's hosts if both parties state the same. It turns to
+     * those of an earlier run only if the ones in the settings fail. Behind a proxy, the memory is neither read nor written.
+     */
+    public static MorphogenClient connectRemembering(ClientSettings settings, HostMemory hosts) {
+        return open(settings, false, Optional.empty(), Choices.usual(settings), QueryObserver.NONE, hosts);
+    }
+
+    /** Connects like {@link #connectInAnyOrder(ClientSettings)}, and keeps hosts like {@link #connectRemembering}. */
+    public static MorphogenClient connectInAnyOrderRemembering(ClientSettings settings, HostMemory hosts) {
+        return open(settings, true, Optional.empty(), Choices.usual(settings), QueryObserver.NONE, hosts);
     }
 
     /** Connects like {@link #connect(ClientSettings)}, with other lanes and folds than the protocol's. */
@@ -220,7 +234,7 @@ public final class MorphogenClient implements AutoCloseable {
 
     private static MorphogenClient connect(
             ClientSettings settings, Optional<HeaderSource> headers, Choices choices, QueryObserver observer) {
-        return open(settings, false, headers, choices, observer);
+        return open(settings, false, headers, choices, observer, HostMemory.NONE);
     }
 
     private static MorphogenClient open(
@@ -228,7 +242,9 @@ public final class MorphogenClient implements AutoCloseable {
             boolean inAnyOrder,
             Optional<HeaderSource> headers,
             Choices choices,
-            QueryObserver observer) {
+            QueryObserver observer,
+            HostMemory memory) {
+        HostMemory hosts = settings.proxy().isPresent() ? HostMemory.NONE : memory;
         ProxyBypass.refuse(settings, headers, System.getProperty("socksProxyHost", ""));
         Optional<String> proxyWarning = settings.proxy().flatMap(SocksProxy::checkIsolation);
         // This executor is never shut down: gRPC runs its last callbacks on it after the connections have closed. It
@@ -237,6 +253,8 @@ public final class MorphogenClient implements AutoCloseable {
         CommonViewFollower views = CommonViewFollower.connect(
                 coordinators(inAnyOrder ? Coordinators.UNNUMBERED : 0, settings.party0(), settings.proxy(), executor),
                 coordinators(inAnyOrder ? Coordinators.UNNUMBERED : 1, settings.party1(), settings.proxy(), executor),
+                hosts::recall,
+                new AgreedHosts(hosts::keep),
                 Deadline.after(settings.effectiveConnectTimeout().toNanos(), TimeUnit.NANOSECONDS));
         proxyWarning.ifPresent(LOG::warn);
         return new MorphogenClient(settings, views, executor, headers, choices, observer, proxyWarning);

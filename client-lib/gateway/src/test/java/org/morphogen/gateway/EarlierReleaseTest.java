@@ -7,23 +7,32 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.morphogen.gateway.disk.UrlSecret;
+import org.morphogen.gateway.state.Remembered;
+import org.morphogen.gateway.state.StoredHosts;
+import org.morphogen.transport.Endpoint;
 
 /** The gateway goes on with the folder of each earlier release. The provider's test of the same name reads the same records. */
 class EarlierReleaseTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Path RELEASES = Story.VECTORS.resolve("../../releases");
+    private static final String HOSTS_FILE = "private/hosts.json";
+    private static final String HOSTS_KEY = "pir.a.example:443 beside pir.b.example:443";
+    private static final List<Endpoint> HOSTS = List.of(new Endpoint("pir2.a.example", 443));
 
     @ParameterizedTest
     @CsvSource({
@@ -78,6 +87,32 @@ class EarlierReleaseTest {
         unpack(Story.read(recordOf(release, "back-off")), folder);
 
         play(storyOf("back-off"), "steps", folder);
+    }
+
+    /** This version's file is read too, since no release before it has one. */
+    @Test
+    void recallsThePartiesHosts(@TempDir Path folder) throws IOException {
+        List<Path> records = new ArrayList<>(List.of(storeHosts(folder.resolve("own"))));
+        try (DirectoryStream<Path> recorded = Files.newDirectoryStream(RELEASES, "*-gateway-hosts.json")) {
+            recorded.forEach(records::add);
+        }
+        for (Path record : records) {
+            unpack(JSON.createObjectNode().put(HOSTS_FILE, Files.readString(record)), folder);
+            assertThat(StoredHosts.in(folder, Remembered.READS).recall(HOSTS_KEY))
+                    .isEqualTo(HOSTS);
+        }
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "record.release", matches = ".+")
+    @Tag("record")
+    void recordHosts(@TempDir Path folder) throws IOException {
+        Files.write(recordOf(System.getProperty("record.release"), "hosts"), Files.readAllBytes(storeHosts(folder)));
+    }
+
+    private static Path storeHosts(Path folder) {
+        StoredHosts.in(folder, Remembered.READS).keep(HOSTS_KEY, HOSTS);
+        return folder.resolve(HOSTS_FILE);
     }
 
     /** Records what this version stores in a story. CONTRIBUTING.md says when. */

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.client.ClientSettings;
+import org.morphogen.client.HostMemory;
 import org.morphogen.client.MorphogenClient;
 import org.morphogen.client.PartySettings;
 import org.morphogen.client.proof.HeaderSource;
@@ -36,7 +37,13 @@ final class ClientOptions {
 
     /** Connects to the parties. Names come in either order, while these options fix the numbers. */
     MorphogenClient connect(ClientSettings settings) {
-        return isEmpty() ? MorphogenClient.connectInAnyOrder(settings) : MorphogenClient.connect(settings);
+        return connectRemembering(settings, HostMemory.NONE);
+    }
+
+    MorphogenClient connectRemembering(ClientSettings settings, HostMemory hosts) {
+        return isEmpty()
+                ? MorphogenClient.connectInAnyOrderRemembering(settings, hosts)
+                : MorphogenClient.connectRemembering(settings, hosts);
     }
 
     MorphogenClient connect(ClientSettings settings, HeaderSource headers) {

@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.client.ClientSettings;
+import org.morphogen.client.HostMemory;
 import org.morphogen.deploy.cluster.ClusterPlan;
 import org.morphogen.deploy.launch.HelpGroups.Group;
 import org.morphogen.failure.FailureReason;
@@ -30,6 +31,7 @@ import org.morphogen.gateway.history.HistoryLimits;
 import org.morphogen.gateway.history.LogContract;
 import org.morphogen.gateway.http.WebOrigin;
 import org.morphogen.gateway.state.Remembered;
+import org.morphogen.gateway.state.StoredHosts;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.runtime.cli.ExitCode;
 import org.morphogen.transport.Endpoint;
@@ -319,7 +321,9 @@ final class GatewayCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         ClientSettings settings = proxy.applyTo(parties.settings(names));
-        Gateway gateway = Gateway.start(settings, parties::connect, gatewaySettings(settings));
+        GatewaySettings own = gatewaySettings(settings);
+        HostMemory hosts = StoredHosts.in(own.folder(), own.remembered());
+        Gateway gateway = Gateway.start(settings, named -> parties.connectRemembering(named, hosts), own);
         spec.commandLine().getOut().println("RPC URL for wallets: " + gateway.url());
         spec.commandLine().getOut().println("Dashboard (keep this URL secret): " + gateway.dashboardUrl());
         gateway.description().forEach(spec.commandLine().getOut()::println);

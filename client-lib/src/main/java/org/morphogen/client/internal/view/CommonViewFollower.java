@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import org.morphogen.client.internal.view.ViewFollower.Timeouts;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
@@ -28,11 +29,15 @@ public final class CommonViewFollower implements AutoCloseable {
 
     private final List<Coordinators> parties;
     private final PartySeparationCheck separation;
+    private final AgreedHosts hosts;
     private final List<ViewFollower> followers;
     private final ReentrantLock updating = new ReentrantLock();
     private volatile CommonView last;
 
-    private CommonViewFollower(List<Coordinators> parties, PartySeparationCheck separation, CommonView first) {
+    private CommonViewFollower(
+            List<Coordinators> parties, PartySeparationCheck separation, AgreedHosts hosts, CommonView first) {
+        this.hosts = hosts;
+        hosts.note(parties, first.parties());
         this.parties = parties;
         this.separation = separation;
         this.last = first;
@@ -48,8 +53,15 @@ public final class CommonViewFollower implements AutoCloseable {
      * @throws MorphogenException NOT_SERVING, PARTIES_DISAGREE, PARTY_LAGS, PARTY_MISBEHAVES or SNAPSHOT_INVALID;
      *     UNAVAILABLE or a similar reason if no coordinator of a party answers
      */
-    public static CommonViewFollower connect(Coordinators first, Coordinators second, Deadline deadline) {
-        List<PartyNumbers.Claim> claims = PartyNumbers.inOrder(claim(first, deadline), claim(second, deadline));
+    public static CommonViewFollower connect(
+            Coordinators first,
+            Coordinators second,
+            Function<String, List<Endpoint>> recall,
+            AgreedHosts hosts,
+            Deadline deadline) {
+        List<PartyNumbers.Claim> claims = PartyNumbers.inOrder(
+                claim(first, recall.apply(AgreedHosts.key(first.configured(), second.configured())), deadline),
+                claim(second, recall.apply(AgreedHosts.key(second.configured(), first.configured())), deadline));
         List<Coordinators> parties =
                 claims.stream().map(PartyNumbers.Claim::party).toList();
         List<PartyView> views = claims.stream()
@@ -73,7 +85,7 @@ public final class CommonViewFollower implements AutoCloseable {
         separation.admitCoordinators(views);
         separation.require(views);
         return new CommonViewFollower(
-                parties, separation, new CommonView(views, agreement, fetch(parties, agreement, deadline)));
+                parties, separation, hosts, new CommonView(views, agreement, fetch(parties, agreement, deadline)));
     }
 
     /**
@@ -163,6 +175,7 @@ public final class CommonViewFollower implements AutoCloseable {
                         last.snapshot().digest().equals(agreement.party0().digest());
                 last = new CommonView(
                         newest, agreement, sameSnapshot ? last.snapshot() : fetch(parties, agreement, deadline));
+                hosts.note(parties, newest);
             }
             return last;
         } finally {
@@ -181,7 +194,16 @@ public final class CommonViewFollower implements AutoCloseable {
         throw FailureReason.DEADLINE_PASSED.because("The public files of the newest snapshot did not arrive in time.");
     }
 
-    private static PartyNumbers.Claim claim(Coordinators party, Deadline deadline) {
+    /** A stored name could mark this client, so it is used only once no configured host has a view to go on with. */
+    private static PartyNumbers.Claim claim(Coordinators party, List<Endpoint> stored, Deadline deadline) {
+        if (!party.configured().containsAll(stored)) {
+            Optional<ClusterView> view = party.trySideBySide(deadline, CommonViewFollower::get)
+                    .filter(own -> own.hasServing() && !own.getZookeeperAway());
+            if (view.isPresent()) {
+                return new PartyNumbers.Claim(party, view.get());
+            }
+            party.fallBackOn(stored);
+        }
         return new PartyNumbers.Claim(party, party.askSideBySide(deadline, CommonViewFollower::get));
     }
 

@@ -45,7 +45,10 @@ public final class Coordinators {
     private final Executor executor;
     private final SharedChannels shared;
     private final Reachability reachability = new Reachability(System::nanoTime);
-    /** The configured ones, then those of the view. A party could mark a client by the latter, so they are never stored. */
+    /** Those of an earlier run, once the configured ones have failed at the start. */
+    private volatile List<Endpoint> recalled = List.of();
+
+    /** The configured ones, then those of the view, then the recalled ones. */
     private volatile List<Endpoint> endpoints;
 
     /** The coordinator that a call tries first. */
@@ -76,6 +79,8 @@ public final class Coordinators {
     /** Returns the same coordinators as those of this party. */
     Coordinators numbered(int number) {
         Coordinators numbered = new Coordinators(number, configured, dialer, executor);
+        numbered.recalled = recalled;
+        numbered.endpoints = endpoints;
         numbered.preferred = preferred;
         return numbered;
     }
@@ -94,9 +99,20 @@ public final class Coordinators {
 
     /** Replaces those that the view has named. Leaves out any that this client's TLS settings or proxy forbid. */
     void learn(List<Endpoint> named) {
-        endpoints = Stream.concat(configured.stream(), named.stream().filter(this::mayDial))
+        Stream<Endpoint> others = Stream.concat(named.stream(), recalled.stream());
+        endpoints = Stream.concat(configured.stream(), others.filter(this::mayDial))
                 .distinct()
                 .toList();
+    }
+
+    /** Adds the hosts of an earlier run, and asks those first from now on. */
+    void fallBackOn(List<Endpoint> hosts) {
+        recalled = List.copyOf(hosts);
+        learn(List.of());
+        endpoints.stream()
+                .filter(host -> !configured.contains(host))
+                .findFirst()
+                .ifPresent(this::prefer);
     }
 
     private boolean mayDial(Endpoint coordinator) {

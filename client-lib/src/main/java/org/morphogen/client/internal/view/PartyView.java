@@ -23,6 +23,7 @@ import org.morphogen.transport.Endpoint;
  * @param isPastAmsterdam whether the party states that the chain has had a fork after Amsterdam
  * @param chain what else the party states of the chain
  * @param coordinators where the party says that they are
+ * @param otherCoordinators where it says that the other party's are
  * @param isZooKeeperAway whether the sender says that another coordinator may have a newer view
  */
 public record PartyView(
@@ -37,6 +38,7 @@ public record PartyView(
         boolean isPastAmsterdam,
         StatedChain chain,
         List<Endpoint> coordinators,
+        List<Endpoint> otherCoordinators,
         boolean isZooKeeperAway) {
     /** Maximum number of earlier generations in a cluster view. */
     static final int MAX_EARLIER = 16;
@@ -44,6 +46,7 @@ public record PartyView(
     public PartyView {
         earlier = List.copyOf(earlier);
         coordinators = List.copyOf(coordinators);
+        otherCoordinators = List.copyOf(otherCoordinators);
         if (earlier.size() > MAX_EARLIER) {
             throw new IllegalArgumentException("earlier: " + earlier.size() + " exceeds the limit of " + MAX_EARLIER);
         }

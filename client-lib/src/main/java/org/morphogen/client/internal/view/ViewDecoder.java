@@ -66,14 +66,19 @@ final class ViewDecoder {
                     chainId(view.getChainId()),
                     view.getPastAmsterdam(),
                     chain(view),
-                    view.getCoordinatorsList().stream()
-                            .limit(PartyName.MAX_HOSTS)
-                            .map(address -> Endpoint.parse(name("coordinators", address)))
-                            .toList(),
+                    hosts("coordinators", view.getCoordinatorsList()),
+                    hosts("other_coordinators", view.getOtherCoordinatorsList()),
                     view.getZookeeperAway());
         } catch (IllegalArgumentException | MorphogenException e) {
             throw misbehaves(party, "its cluster view is invalid: " + e.getMessage(), Map.of());
         }
+    }
+
+    private static List<Endpoint> hosts(String field, List<String> addresses) {
+        return addresses.stream()
+                .limit(PartyName.MAX_HOSTS)
+                .map(address -> Endpoint.parse(name(field, address)))
+                .toList();
     }
 
     private static OptionalLong chainId(long stated) {
