@@ -30,7 +30,7 @@ class BadMachinesIT {
 
     private void play(Class<? extends ClosedNetwork.Scenario> scenario) throws Exception {
         Files.writeString(folder.resolve("faults"), System.getProperty("faults", ".*"));
-        ClosedNetwork.play(scenario, folder, "pebble", "nft", "ss", "openssl");
+        ClosedNetwork.play(scenario, folder, "pebble", "nft", "ss", "openssl", "curl");
     }
 
     private interface Fault {
@@ -58,6 +58,8 @@ class BadMachinesIT {
         public void play(Path folder) throws Exception {
             Selection faults = new Selection(folder);
             faults.party().addThird();
+            // It leaves two members, so it comes last.
+            faults.play("removed-first", RemovedFirstMachine::play);
             faults.party().requireNoWrongAnswer();
         }
     }
