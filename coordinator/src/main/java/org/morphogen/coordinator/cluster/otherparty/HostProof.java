@@ -2,18 +2,16 @@ package org.morphogen.coordinator.cluster.otherparty;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Attributes;
-import io.grpc.Grpc;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.Certificate;
 import java.security.spec.X509EncodedKeySpec;
-import javax.net.ssl.SSLPeerUnverifiedException;
-import javax.net.ssl.SSLSession;
 import org.morphogen.hash.Sha256;
 import org.morphogen.protocol.v1.HostStatement;
 import org.morphogen.protocol.v1.SignedHosts;
+import org.morphogen.transport.PeerCertificate;
 
 /**
  * A member's signature of its address and of the key that ends TLS there. The handshake proves that key anew for each
@@ -61,11 +59,6 @@ public final class HostProof {
 
     /** Returns the same for the server at the other end of a connection; empty without TLS. */
     static ByteString tlsKey(Attributes connection) {
-        SSLSession session = connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
-        try {
-            return session == null ? ByteString.EMPTY : tlsKey(session.getPeerCertificates()[0]);
-        } catch (SSLPeerUnverifiedException _) {
-            return ByteString.EMPTY;
-        }
+        return PeerCertificate.of(connection).map(HostProof::tlsKey).orElse(ByteString.EMPTY);
     }
 }
