@@ -107,7 +107,8 @@ export function readView(party: number, encoded: Uint8Array, previous?: PartyVie
       chainId: view.chainId > 0 && view.chainId <= Number.MAX_SAFE_INTEGER ? Number(view.chainId) : undefined,
       chain: statedBy(view),
       coordinators: view.webCoordinators.slice(0, MAX_HOSTS).filter(Boolean).map(endpointOf),
-      otherCoordinators: view.otherWebCoordinators.slice(0, MAX_HOSTS).filter(Boolean).map(endpointOf),
+      // They are only compared, and the other party must not be able to make this view invalid.
+      otherCoordinators: view.otherWebCoordinators.slice(0, MAX_HOSTS),
       isZooKeeperAway: view.zookeeperAway,
       generations: serving === undefined ? [] : [serving, ...earlier].map((served) => readGeneration(served, previous)),
     };
