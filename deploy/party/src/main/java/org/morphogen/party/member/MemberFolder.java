@@ -83,7 +83,7 @@ public record MemberFolder(Path root) {
     }
 
     /** Returns the key by which this machine proves to the other party which member it is. */
-    public PrivateKey caKey() {
+    public PrivateKey signingKey() {
         return PartyCa.existing(root).key();
     }
 
