@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -47,16 +46,19 @@ record OwnHosts(MemberFolder member, Path snapshots, Optional<Path> certificate)
         Path file = HostEndpoint.statementIn(snapshots);
         if (!HostEndpoint.read(file).getStatement().equals(statement.toByteString())) {
             ChecksummedFile.write(
-                    file, HostProof.sign(statement, member.caKey()).toByteArray());
+                    file, HostProof.sign(statement, member.signingKey()).toByteArray());
         }
     }
 
-    /** A removal cannot be undone, so the other party hears of it at its start. */
+    /**
+     * The other party never readmits these, so a removal counts only once it cannot be undone. Each machine may still have
+     * certificates for all its names.
+     */
     static List<PartyHost> removed(Roster roster) {
-        Stream<Member> leaving = roster.members().stream().filter(Roster::isLeaving);
-        return Stream.concat(roster.record().getRemovedList().stream(), leaving)
-                .sorted(Comparator.comparingInt(Member::getNumber))
-                .map(OwnHosts::host)
+        return roster.record().getRemovedList().stream()
+                .flatMap(machine -> Stream.concat(Stream.of(machine.getName()), machine.getFormerNamesList().stream())
+                        .map(name -> host(machine.toBuilder().setName(name).build())))
+                .distinct()
                 .toList();
     }
 

@@ -26,7 +26,7 @@ import org.morphogen.transport.Route;
 import org.morphogen.transport.TlsSettings;
 import org.morphogen.transport.TrustSettings;
 
-/** A machine has taken over the name of one that is being removed, and both have a valid certificate for it. */
+/** A machine has taken over the name of one that has been removed, and both have a valid certificate for it. */
 @Tag("slow")
 class OwnHostsTest {
     @TempDir
@@ -47,7 +47,7 @@ class OwnHostsTest {
             Endpoint address = new Endpoint("127.0.0.1", server.getPort());
             Member replacement = machine(2, address, Member.State.ACTIVE);
             Roster roster = new Roster(RosterRecord.newBuilder()
-                    .addMembers(machine(1, address, Member.State.ABANDONED))
+                    .addRemoved(machine(1, address, Member.State.ABANDONED))
                     .addMembers(replacement)
                     .build());
             MemberFolder member = new MemberFolder(folder.resolve("2"));
