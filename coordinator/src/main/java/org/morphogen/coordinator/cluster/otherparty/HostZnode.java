@@ -58,7 +58,7 @@ public final class HostZnode implements HostStore {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } catch (Exception e) {
-            LOG.debug("{} is not at hand: {}", path, e.toString());
+            LOG.debug("{} is not available: {}", path, e.toString());
         }
         return Optional.empty();
     }
