@@ -645,6 +645,11 @@ export type Replica = Message<'morphogen.v1.Replica'> & {
    * @generated from field: bool cut_off = 8;
    */
   cutOff: boolean;
+
+  /**
+   * @generated from field: bool shut_out = 9;
+   */
+  shutOut: boolean;
 };
 
 /**
@@ -662,4 +667,5 @@ export const ReplicaSchema: GenMessage<Replica> =
     { number: 6, scalar: 8, presence: 2, localName: 'folds', fieldKind: 'scalar' },
     { number: 7, scalar: 8, presence: 2, localName: 'forwards', fieldKind: 'scalar' },
     { number: 8, scalar: 8, presence: 2, localName: 'cutOff', fieldKind: 'scalar' },
+    { number: 9, scalar: 8, presence: 2, localName: 'shutOut', fieldKind: 'scalar' },
   ]);

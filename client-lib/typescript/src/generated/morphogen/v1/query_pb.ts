@@ -55,6 +55,11 @@ export type QueryRequest = Message<'morphogen.v1.QueryRequest'> & {
    * @generated from field: bytes round = 9;
    */
   round: Uint8Array;
+
+  /**
+   * @generated from field: optional uint64 self_test_row = 10;
+   */
+  selfTestRow?: bigint | undefined;
 };
 
 /**
@@ -73,6 +78,7 @@ export const QueryRequestSchema: GenMessage<QueryRequest> =
     { number: 7, scalar: 8, presence: 2, localName: 'cancel', fieldKind: 'scalar' },
     { number: 8, scalar: 12, presence: 2, localName: 'epochMark', fieldKind: 'scalar' },
     { number: 9, scalar: 12, presence: 2, localName: 'round', fieldKind: 'scalar' },
+    { number: 10, scalar: 4, presence: 1, localName: 'selfTestRow', fieldKind: 'scalar' },
   ]);
 
 /**

@@ -99,6 +99,11 @@ public record ClusterPaths(int party) {
         return root() + "/goal";
     }
 
+    /** Returns the path of the record of the nodes that have answered wrongly, or have needed repairs. */
+    public String faults() {
+        return root() + "/faults";
+    }
+
     /** Returns the parent path of the records of what administrators have changed. */
     public String changes() {
         return root() + "/changes";
