@@ -81,7 +81,7 @@ final class ActiveScan {
         chunkScans.add(chunkScan);
         pendingSegments += chunkScan.remaining();
         remainingInBank[chunkScan.chunk().bank()] += chunkScan.remaining();
-        remainingCost += cost(chunkScan, chunkScan.chunk().rows().bytes());
+        remainingCost += cost(chunkScan, chunkScan.bytes());
     }
 
     private static double cost(ChunkScan chunkScan, long bytes) {

@@ -192,7 +192,7 @@ public final class Carousel implements AutoCloseable {
         for (ChunkScan chunkScan : taken.chunkScans()) {
             ActiveScan scan = chunkScan.scan();
             if (scan.begin()) {
-                counters.begun(taken.takenNanos() - scan.startedNanos());
+                counters.begun(scan, taken.takenNanos() - scan.startedNanos());
             }
         }
     }

@@ -25,8 +25,13 @@ final class ChunkScan {
         this.way = scan.request().ways().get(wayIndex);
         this.wayNodes = wayNodes;
         this.chunk = chunk;
-        this.remaining = chunk.geometry().usedSegments(chunk.rows().bytes());
-        needed.set(0, remaining);
+        int first = way.onlySegment().orElse(0);
+        this.remaining = chunk.geometry().usedSegments(bytes());
+        needed.set(first, first + remaining);
+    }
+
+    long bytes() {
+        return way.bytes(chunk);
     }
 
     ActiveScan scan() {

@@ -35,18 +35,26 @@ final class ScanCounters {
         keys -= scan.request().keys();
     }
 
-    void begun(long waitNanos) {
-        waits.accept(waitNanos);
+    void begun(ActiveScan scan, long waitNanos) {
+        if (!scan.request().isSelfTest()) {
+            waits.accept(waitNanos);
+        }
     }
 
     void scanned(SegmentTask segment, long nanos) {
+        busyNanos += nanos;
+        if (segment.chunkScans().stream().allMatch(one -> one.scan().request().isSelfTest())) {
+            return;
+        }
         segments++;
         bytes += segment.bytes();
         keyBytes += (double) segment.bytes() * segment.keys();
-        busyNanos += nanos;
     }
 
     void completed(ActiveScan scan, long turnNanos) {
+        if (scan.request().isSelfTest()) {
+            return;
+        }
         arrived++;
         answeredKeyBytes += scan.request().keyBytes();
         lastTurnNanos = turnNanos;

@@ -43,10 +43,13 @@ public final class ScanRequest implements AutoCloseable {
     public double keyBytes() {
         return ways.stream()
                 .mapToDouble(way -> (double) way.keysPerRow()
-                        * way.chunks().stream()
-                                .mapToLong(chunk -> chunk.rows().bytes())
-                                .sum())
+                        * way.chunks().stream().mapToLong(way::bytes).sum())
                 .sum();
+    }
+
+    /** Whether this is a self-test. Those come every second, and would hide the clients' queries in the metrics. */
+    boolean isSelfTest() {
+        return !ways.isEmpty() && ways.getFirst().onlySegment().isPresent();
     }
 
     @Override

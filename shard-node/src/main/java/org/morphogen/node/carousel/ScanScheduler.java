@@ -63,9 +63,7 @@ final class ScanScheduler {
                     .add(chunkScan);
         }
         queue.add(from, scan);
-        long bytes = scan.chunkScans().stream()
-                .mapToLong(one -> one.chunk().rows().bytes())
-                .sum();
+        long bytes = scan.chunkScans().stream().mapToLong(ChunkScan::bytes).sum();
         dueAt.put(scan, scannedBytes + bytes);
         isStale = true;
     }

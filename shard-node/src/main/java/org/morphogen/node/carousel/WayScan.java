@@ -2,6 +2,7 @@ package org.morphogen.node.carousel;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import org.morphogen.addressing.BatchCode;
 import org.morphogen.addressing.Folds;
@@ -21,6 +22,9 @@ public final class WayScan {
     /** Maximum number of a query's keys for one way. */
     public static final int MAX_KEYS = SegmentKeyBatch.MAX_KEYS;
 
+    /** A self-test has the two keys of one row, and a third that is not scanned. */
+    public static final int SELF_TEST_KEYS = 3;
+
     private final int way;
     private final List<DpfKey> keys;
     private final List<Chunk> chunks;
@@ -28,6 +32,7 @@ public final class WayScan {
     private final Optional<Folds> folds;
     private final int answerBytes;
     private final int[] firstKeys;
+    private final OptionalInt onlySegment;
 
     /**
      * A chunk to scan.
@@ -63,6 +68,20 @@ public final class WayScan {
 
     /** Creates the scan of a way whose keys may lie in lanes or folds. */
     public WayScan(int way, List<DpfKey> keys, List<Chunk> chunks, Optional<BatchCode> code) {
+        this(way, keys, chunks, code, OptionalInt.empty());
+    }
+
+    /** Creates the scan of a self-test, which reads only the segment with this row of the chunk. */
+    public static WayScan selfTest(int way, List<DpfKey> keys, Chunk chunk, int row) {
+        return new WayScan(
+                way,
+                keys,
+                List.of(chunk),
+                Optional.empty(),
+                OptionalInt.of(row / chunk.geometry().segmentRows()));
+    }
+
+    private WayScan(int way, List<DpfKey> keys, List<Chunk> chunks, Optional<BatchCode> code, OptionalInt onlySegment) {
         if (keys.isEmpty()
                 || code.map(of -> of.keys() != keys.size()).orElse(keys.size() > MAX_KEYS)
                 || chunks.isEmpty()) {
@@ -75,8 +94,21 @@ public final class WayScan {
         this.lanes = code.filter(Lanes.class::isInstance).map(Lanes.class::cast);
         this.folds = code.filter(Folds.class::isInstance).map(Folds.class::cast);
         this.answerBytes = folds.map(Folds::answerBytes).orElse(rowBytes());
-        this.firstKeys = IntStream.range(0, code.map(BatchCode::keysPerRow).orElse(keys.size()))
+        this.onlySegment = onlySegment;
+        int scanned = onlySegment.isPresent() ? SELF_TEST_KEYS - 1 : keys.size();
+        this.firstKeys = IntStream.range(0, code.map(BatchCode::keysPerRow).orElse(scanned))
                 .toArray();
+    }
+
+    /** Returns the one segment that a self-test scans; empty for a query. */
+    OptionalInt onlySegment() {
+        return onlySegment;
+    }
+
+    /** Returns how many bytes of one of its chunks are scanned, at most. */
+    long bytes(Chunk chunk) {
+        long all = chunk.rows().bytes();
+        return onlySegment.isPresent() ? Math.min(all, chunk.geometry().segmentBytes()) : all;
     }
 
     public Optional<Lanes> lanes() {

@@ -151,14 +151,16 @@ final class EpochControl {
 
     RenewChunkResponse renew(RenewChunkRequest request) {
         generations.requireNoFault();
-        return RenewChunkResponse.newBuilder()
-                .setRenewed(generations.renew(
+        ChunkId chunk = chunk(request.getChunk());
+        boolean renewed = request.getFromDisk()
+                ? generations.reload(request.getTerm(), request.getParty(), request.getGeneration(), chunk)
+                : generations.renew(
                         request.getTerm(),
                         request.getParty(),
                         request.getGeneration(),
-                        chunk(request.getChunk()),
-                        request.getOnlyIfDamaged()))
-                .build();
+                        chunk,
+                        request.getOnlyIfDamaged());
+        return RenewChunkResponse.newBuilder().setRenewed(renewed).build();
     }
 
     RecoverResponse recover(RecoverRequest request) {

@@ -62,6 +62,8 @@ import org.morphogen.transport.Endpoint;
 public final class NodeControlEndpoint extends NodeControlServiceGrpc.NodeControlServiceImplBase {
     private final Identity identity;
     private final HeldGenerations generations;
+    private final LastIncrease lastRepair = new LastIncrease();
+    private final LastIncrease lastWrongRows = new LastIncrease();
     private final EpochControl epochs;
     private final HeldRounds rounds;
     private final RoundCalls publications;
@@ -225,6 +227,9 @@ public final class NodeControlEndpoint extends NodeControlServiceGrpc.NodeContro
                 .setEngine(identity.engine())
                 .setLanes(true)
                 .setForwards(true)
+                .setSelfTests(true)
+                .setLastRepairMillis(lastRepair.millis(generations.damagedChunks()))
+                .setLastWrongRowsMillis(lastWrongRows.millis(generations.wrongChunks()))
                 .setFolds(identity.folds())
                 .setWindowEpochs(identity.windowEpochs())
                 .setMemoryLimitBytes(budget.limitBytes())

@@ -11,6 +11,7 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -50,6 +51,7 @@ public final class HeldGenerations implements AutoCloseable {
     private final int party;
     private final DataDirectory directory;
     private final LoadingSettings settings;
+    private final LongAdder wrongChunks = new LongAdder();
     private final Supplier<Optional<String>> fault;
     private final TermFence term;
     private final OwnCluster cluster;
@@ -295,8 +297,18 @@ public final class HeldGenerations implements AutoCloseable {
         }
         LOG.error(
                 "Generation {}: chunk {} is corrupt and will be fetched again. Check this machine.", ofGeneration, id);
+        countWrongRows();
         reload(held.get(), () -> held.get().discard(chunk.get()));
         return true;
+    }
+
+    /** Like {@link #renew}, but loads the rows from this node's own disk, so that right ones are not lost. */
+    public boolean reload(long callersTerm, int ofParty, long ofGeneration, ChunkId id) {
+        requireLeader(callersTerm, ofParty);
+        Optional<HeldGeneration> held = find(ofGeneration);
+        Optional<LiveChunk> chunk = held.flatMap(holding -> holding.chunk(id));
+        chunk.ifPresent(loaded -> reload(held.orElseThrow(), loaded));
+        return chunk.isPresent();
     }
 
     private static boolean hasRightSeals(HeldGeneration held, LiveChunk chunk) {
@@ -418,6 +430,15 @@ public final class HeldGenerations implements AutoCloseable {
     /** Returns the counters of what this node writes to follow the chain. */
     public WrittenBytes written() {
         return settings.epochs().written();
+    }
+
+    /** Returns how many repairs have shown that this node alone had wrong rows in memory. */
+    public long wrongChunks() {
+        return wrongChunks.sum();
+    }
+
+    void countWrongRows() {
+        wrongChunks.increment();
     }
 
     void countDamage() {

@@ -101,7 +101,10 @@ public final class Scrubber implements AutoCloseable {
         HeldChunk name = new HeldChunk(held.assignment().generation(), chunk.id());
         try {
             if (SealCheck.isRight(held, chunk, bytesPerSecond)) {
-                suspects.remove(name);
+                // Rows that are wrong on disk too may have come so from the leader or from another node.
+                if (suspects.remove(name)) {
+                    generations.countWrongRows();
+                }
                 held.clearProblem("rows of chunk " + chunk.id());
                 return;
             }

@@ -54,10 +54,12 @@ final class EntryNode {
     /** Runs a client's query, like {@link QueryRunner#submit}. */
     void submit(Peer from, QueryRequest query, BooleanSupplier cancelled, Consumer<QueryAnswer> answer) {
         ChunkRoutes routes = routes(query.getGeneration());
-        // An audit asks about one shard, and must get the answer of the node that it has asked.
+        // An audit asks about one shard, and must get the answer of the node that it has asked. A self-test is
+        // summed like a divided query, but from this node's chunks alone, so that no other node can spoil it.
         if (routes.isEmpty()
                 || !query.getRound().isEmpty()
-                || routes.onlyShard(query).filter(this::holds).isPresent()) {
+                || (!query.hasSelfTestRow()
+                        && routes.onlyShard(query).filter(this::holds).isPresent())) {
             own.runner().submit(from, query, cancelled, answer);
             return;
         }
@@ -91,7 +93,12 @@ final class EntryNode {
             new ScatterGather(from, deadline, requireWanted, links.counts())
                     .run(sum.subqueries(
                             routes,
-                            holders(routes, query.getTable(), query.getWays(0).getWay())));
+                            query.hasSelfTestRow()
+                                    ? _ -> List.of(own)
+                                    : holders(
+                                            routes,
+                                            query.getTable(),
+                                            query.getWays(0).getWay())));
             return QueryAnswer.newBuilder()
                     .setQueryId(query.getQueryId())
                     .setRows(sum.rows())

@@ -83,7 +83,9 @@ final class ForwardedStream implements StreamObserver<ForwardedRequest> {
         if (request.getId() == 0) {
             return CompletableFuture.completedFuture(ForwardedAnswer.getDefaultInstance());
         }
-        received.increment();
+        if (!request.getQuery().hasSelfTestRow()) {
+            received.increment();
+        }
         try {
             if (!isAccepted) {
                 throw FailureReason.UNAVAILABLE.because("This node is stopping.");

@@ -12,6 +12,7 @@ import org.morphogen.epoch.Epoch;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.node.carousel.ScanRequest;
+import org.morphogen.node.carousel.WayScan;
 import org.morphogen.node.epoch.EpochTimeline;
 import org.morphogen.node.generation.HeldGeneration;
 import org.morphogen.node.generation.HeldGenerations;
@@ -59,7 +60,11 @@ final class QueryCheck {
         ScanRequestBuilder builder = new ScanRequestBuilder(
                 party, table, generation, epoch(generation, request.getEpoch(), request.getEpochMark()));
         try {
-            request.getWaysList().forEach(builder::add);
+            if (request.hasSelfTestRow()) {
+                builder.addSelfTest(request.getWays(0), request.getSelfTestRow());
+            } else {
+                request.getWaysList().forEach(builder::add);
+            }
             return builder.build();
         } catch (RuntimeException | Error e) {
             builder.abandon();
@@ -71,8 +76,11 @@ final class QueryCheck {
     TableManifest table(QueryRequest request) {
         TableManifest table = table(generation(generations, request.getGeneration()), request);
         checkMark(request.getEpochMark());
-        int depth = table.geometry().domain().depth();
-        request.getWaysList().forEach(way -> ScanRequestBuilder.keys(way, party, depth));
+        // A self-test stays at this node, whose scan checks its keys.
+        if (!request.hasSelfTestRow()) {
+            int depth = table.geometry().domain().depth();
+            request.getWaysList().forEach(way -> ScanRequestBuilder.keys(way, party, depth));
+        }
         return table;
     }
 
@@ -81,7 +89,28 @@ final class QueryCheck {
         checkWays(request, table);
         checkSizes(request, table.rowBytes());
         request.getWaysList().forEach(way -> checkRanges(way, table.geometry().chunksPerWay()));
+        if (request.hasSelfTestRow()) {
+            checkSelfTest(request, table);
+        }
         return table;
+    }
+
+    private static void checkSelfTest(QueryRequest request, TableManifest table) {
+        long row = request.getSelfTestRow();
+        WayKeys way = request.getWays(0);
+        ChunkRange ofRow = ChunkRange.newBuilder()
+                .setFirst((int) (row / table.chunkRows()))
+                .setCount(1)
+                .build();
+        if (row < 0
+                || row >= table.rowsPerWay()
+                || request.getWaysCount() != 1
+                || !way.getChunksList().equals(List.of(ofRow))
+                || way.getKeysCount() != WayScan.SELF_TEST_KEYS
+                || way.getLanes() != 0
+                || way.getFolds() != 0) {
+            throw invalid("self_test_row: needs one way with the row's chunk and three keys, without lanes or folds");
+        }
     }
 
     private static void checkRanges(WayKeys way, int chunksPerWay) {

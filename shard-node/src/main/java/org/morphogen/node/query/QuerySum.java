@@ -58,11 +58,12 @@ final class QuerySum {
 
     /** Copies field by field, so that nothing which this release does not check reaches a holder. */
     private QueryRequest.Builder withoutWays() {
-        return QueryRequest.newBuilder()
+        QueryRequest.Builder subquery = QueryRequest.newBuilder()
                 .setGeneration(query.getGeneration())
                 .setEpoch(query.getEpoch())
                 .setEpochMark(query.getEpochMark())
                 .setTable(query.getTable());
+        return query.hasSelfTestRow() ? subquery.setSelfTestRow(query.getSelfTestRow()) : subquery;
     }
 
     private static WayKeys.Builder withoutChunks(WayKeys way) {

@@ -59,6 +59,17 @@ final class ScanRequestBuilder {
         ways.add(new WayScan(way.getWay(), keys, chunks, code(way)));
     }
 
+    /** Adds the one way of a self-test, which must be checked already. Its keys may be those of either party. */
+    void addSelfTest(WayKeys way, long row) {
+        List<DpfKey> keys = way.getKeysList().stream()
+                .map(key -> ofDepth(
+                        DpfKeyCodec.decode(key.toByteArray()), geometry.domain().depth()))
+                .toList();
+        int index = way.getChunks(0).getFirst();
+        ways.add(WayScan.selfTest(
+                way.getWay(), keys, chunk(way.getWay(), index), (int) (row - geometry.firstRow(index))));
+    }
+
     private Optional<BatchCode> code(WayKeys way) {
         if (way.getFolds() > 0) {
             return Optional.of(new Folds(way.getFolds(), way.getKeysCount(), table.rowBytes()));
@@ -90,6 +101,10 @@ final class ScanRequestBuilder {
             throw FailureReason.KEY_OF_OTHER_PARTY.because(
                     "keys: a key is for the other party; this node belongs to party " + party + ".");
         }
+        return ofDepth(key, depth);
+    }
+
+    private static DpfKey ofDepth(DpfKey key, int depth) {
         if (key.depth() != depth) {
             throw FailureReason.KEY_DEPTH_WRONG.because(
                     "keys: a key has depth " + key.depth() + ", but the table's depth is " + depth + ".");

@@ -54,6 +54,8 @@ final class ScrubberTest {
                     .ignoreExceptions()
                     .untilAsserted(() -> assertThat(rows(held, damaged)).isEqualTo(snapshot.chunk(damaged)));
             assertThat(node.generations().damagedChunks()).isEqualTo(1);
+            await("the evidence against the memory")
+                    .until(() -> node.generations().wrongChunks() == 1);
         }
     }
 

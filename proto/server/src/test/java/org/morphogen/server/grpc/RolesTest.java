@@ -64,7 +64,7 @@ final class RolesTest {
             Snapshot/Fetch          x        x       x       x      x      x    x           x
             Part/List               -        -       -       -      -      x    -           -
             Part/Fetch              -        -       -       -      -      x    -           -
-            Forward/Forward         -        -       -       -      -      x    -           -
+            Forward/Forward         -        -       -       -      -      x    x           -
             BlockArchive/Fetch      x        x       x       x      x      x    x           x
             Query/Query             x        x       x       x      x      x    x           x
             Query/Overflow          x        x       x       x      x      x    x           x
@@ -88,6 +88,7 @@ final class RolesTest {
             Admin/Abandon           -        -       -       -      -      -    -           x
             Admin/Adopt             -        -       -       -      -      -    -           x
             Admin/Drain             -        -       -       -      -      -    -           x
+            Admin/Readmit           -        -       -       -      -      -    -           x
             Admin/Approve           -        -       -       -      -      -    -           x
             Admin/Save              -        -       -       -      -      -    -           x
             Admin/FetchBackup       -        -       -       -      -      -    -           x
