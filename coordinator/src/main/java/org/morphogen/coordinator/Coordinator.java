@@ -300,7 +300,7 @@ public final class Coordinator implements AutoCloseable {
     }
 
     private RoundReader roundReader() {
-        return new RoundReader(cluster.mirror(), cluster.paths(), cluster.watch());
+        return new RoundReader(cluster.mirror(), cluster.paths(), cluster.inService());
     }
 
     private List<BindableService> memberServices() {
@@ -373,7 +373,7 @@ public final class Coordinator implements AutoCloseable {
                 .map(rounds -> new RoundContext(
                         client,
                         cluster.paths(),
-                        cluster.watch(),
+                        cluster.inService(),
                         state::mayTake,
                         machines::replicas,
                         rounds,

@@ -122,7 +122,7 @@ public record CoordinatorSettings(
 
         @Setting(
                 value =
-                        "How often the replicas' rows are compared, by 8 lookups of random rows; 0 for never. With otherParty,"
+                        "How often the replicas' rows are compared, by 8 lookups of random rows; 0 for never, and for no self-tests of nodes. With otherParty,"
                                 + " both parties are compared too, once in 60 times.",
                 byDefault = "1min")
         Duration compareEvery,

@@ -2,6 +2,7 @@ package org.morphogen.coordinator.health.condition;
 
 import java.util.List;
 import java.util.Optional;
+import org.morphogen.coordinator.cluster.membership.NodeFaults;
 import org.morphogen.coordinator.feed.probe.AnnouncedFork;
 import org.morphogen.coordinator.following.epoch.TableLoad;
 import org.morphogen.coordinator.health.comparison.Difference;
@@ -16,6 +17,7 @@ import org.morphogen.protocol.v1.RenewalStatus;
  * @param renewal the next generation
  * @param backupProblems what is wrong with the backups
  * @param differences rows that differ although they should be equal; only the leader knows
+ * @param faults the nodes that answer wrongly, or have needed repairs
  * @param load how full the served tables were found last
  * @param unknownFork a fork that an execution client announces and this release does not know
  * @param warnings what the execution clients do not supply for wallets
@@ -28,6 +30,7 @@ public record MaintenanceState(
         RenewalStatus renewal,
         List<Problem> backupProblems,
         List<Difference> differences,
+        NodeFaults faults,
         Optional<TableLoad> load,
         Optional<AnnouncedFork> unknownFork,
         List<PartyWarning> warnings,
@@ -40,6 +43,7 @@ public record MaintenanceState(
             RenewalStatus.getDefaultInstance(),
             List.of(),
             List.of(),
+            NodeFaults.NONE,
             Optional.empty(),
             Optional.empty(),
             List.of(),

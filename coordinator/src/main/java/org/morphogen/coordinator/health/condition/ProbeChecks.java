@@ -70,6 +70,7 @@ final class ProbeChecks {
                 .probes()
                 .wrongSeal()
                 .filter(_ -> party.maintenance().differences().isEmpty())
+                .filter(_ -> !NodeFaultCheck.explainsWrongSeals(party))
                 .stream()
                 .map(table -> ProblemChecks.problem(
                         Kind.ROWS_DIFFER,

@@ -33,6 +33,7 @@ final class ProblemChecks {
             ProblemChecks::zooKeeper,
             LinkCheck::problems,
             RecordChecks::lost,
+            NodeFaultCheck::problems,
             ProblemChecks::differences,
             ProbeChecks::seals,
             ProblemChecks::leader,

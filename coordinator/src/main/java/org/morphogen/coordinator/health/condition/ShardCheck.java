@@ -165,6 +165,9 @@ final class ShardCheck {
     }
 
     private Optional<String> inside(Replica replica) {
+        if (replica.getShutOut()) {
+            return Optional.of("is shut out");
+        }
         @Nullable NodeObservation node = party.nodes().get(replica.getNodeId());
         if (node == null) {
             return Optional.of("is not registered");

@@ -24,6 +24,7 @@ import org.morphogen.coordinator.cluster.membership.ClusterRecord;
 import org.morphogen.coordinator.cluster.membership.CoordinatorLinks;
 import org.morphogen.coordinator.cluster.membership.CoordinatorRegistration;
 import org.morphogen.coordinator.cluster.membership.NodeAdmission;
+import org.morphogen.coordinator.cluster.membership.NodeFaults;
 import org.morphogen.coordinator.cluster.membership.NodeObservation;
 import org.morphogen.coordinator.cluster.otherparty.OtherPartyReach;
 import org.morphogen.coordinator.following.epoch.Stall;
@@ -141,6 +142,7 @@ class ConditionWatchTest {
                 RenewalStatus.newBuilder().setBlock(5000).setPhase(phase).build(),
                 List.of(),
                 List.of(),
+                NodeFaults.NONE,
                 Optional.empty(),
                 Optional.empty(),
                 List.of(),
@@ -264,6 +266,7 @@ class ConditionWatchTest {
                 RenewalStatus.newBuilder().setBlock(1_000_000).build(),
                 List.of(),
                 List.of(),
+                NodeFaults.NONE,
                 load,
                 Optional.empty(),
                 List.of(),
@@ -283,6 +286,7 @@ class ConditionWatchTest {
                 RenewalStatus.newBuilder().setBlock(1_100).build(),
                 List.of(),
                 List.of(),
+                NodeFaults.NONE,
                 load,
                 Optional.empty(),
                 List.of(),
@@ -304,6 +308,7 @@ class ConditionWatchTest {
                 RenewalStatus.getDefaultInstance(),
                 List.of(),
                 List.of(),
+                NodeFaults.NONE,
                 Optional.empty(),
                 Optional.empty(),
                 List.of(pruned),
@@ -497,6 +502,7 @@ class ConditionWatchTest {
                 RenewalStatus.getDefaultInstance(),
                 List.of(),
                 List.of(),
+                NodeFaults.NONE,
                 Optional.empty(),
                 Optional.empty(),
                 List.of(),
@@ -587,6 +593,7 @@ class ConditionWatchTest {
                 RenewalStatus.getDefaultInstance(),
                 List.of(),
                 List.of(),
+                NodeFaults.NONE,
                 Optional.empty(),
                 Optional.empty(),
                 List.of(),
