@@ -20,6 +20,7 @@ public record PartyHealth(boolean isDown, SortedSet<String> reasons) {
         MACHINE_AWAY,
         DISK_FULL,
         REJOINING,
+        REPAIRS_RECUR,
         CANNOT_HEAL
     }
 

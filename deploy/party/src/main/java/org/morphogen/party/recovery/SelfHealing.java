@@ -119,6 +119,10 @@ public final class SelfHealing implements AutoCloseable {
         hasRestartLoop = failing.isPresent();
         failing.ifPresent(server -> progress.warnOnce("The " + server + " keeps failing, and restarts do not help. See "
                 + folder.logs().resolve(server + ".log") + "."));
+        servers.loops()
+                .recurring()
+                .ifPresent(server -> progress.warnOnce("The " + server + " has needed many restarts within a day. See "
+                        + folder.logs().resolve(server + ".log") + "."));
         status.filter(machines::isOwn)
                 .ifPresent(own -> tell(own.getCondition().getRecovery().getNoticesList()));
         if (status.isPresent() && !folder.isFull()) {
@@ -138,7 +142,10 @@ public final class SelfHealing implements AutoCloseable {
 
     /** Adds what the coordinator does not know. */
     public PartyHealth complete(PartyHealth health) {
-        return health.with(PartyHealth.Code.CANNOT_HEAL, hasRestartLoop);
+        return health.with(PartyHealth.Code.CANNOT_HEAL, hasRestartLoop)
+                .with(
+                        PartyHealth.Code.REPAIRS_RECUR,
+                        !hasRestartLoop && servers.loops().recurring().isPresent());
     }
 
     private static boolean isWell(PartyStatus status) {

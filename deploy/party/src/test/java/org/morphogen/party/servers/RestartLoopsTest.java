@@ -9,6 +9,21 @@ class RestartLoopsTest {
     private long seconds;
 
     @Test
+    void restartsRecurEvenIfEachHelps() {
+        RestartLoops loops = new RestartLoops(() -> TimeUnit.SECONDS.toNanos(seconds));
+        for (int run = 0; run < RestartLoops.MAX_RESTARTS; run++) {
+            seconds += 3600;
+            assertThat(loops.observe(true)).isEmpty();
+            assertThat(loops.recurring()).isEmpty();
+            loops.noteRestart("node");
+        }
+        assertThat(loops.recurring()).contains("node");
+
+        seconds += 20 * 3600;
+        assertThat(loops.recurring()).isEmpty();
+    }
+
+    @Test
     void aServerThatFailsAfterEveryLoadIsNamedUntilItHasAnsweredForAWhile() {
         RestartLoops loops = new RestartLoops(() -> TimeUnit.SECONDS.toNanos(seconds));
         for (int run = 0; run < RestartLoops.MAX_RESTARTS; run++) {
