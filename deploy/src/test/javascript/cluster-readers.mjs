@@ -2,7 +2,8 @@
 //
 //   node cluster-readers.mjs CHECKOUT ADDRESS OTHER_PARTY READER=NAME...
 //
-// A READER whose label ends with "new" connects anew for each read.
+// A READER whose label ends with "new" connects anew for each read. The others resume whenever the file "resume" changes.
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { WebSocket } from 'ws';
@@ -12,7 +13,13 @@ const { connect } = await import(join(checkout, 'client-lib/typescript/build/src
 
 async function readForever([reader, name]) {
   const parties = [name, other];
+  let resumed = '';
   for (let client; ; await sleep(2000)) {
+    const resume = await readFile('resume', 'utf8').catch(() => '');
+    if (resume !== resumed) {
+      resumed = resume;
+      client?.resume();
+    }
     try {
       client ??= await connect({ parties, maxAgeSeconds: 0, webSocket: WebSocket });
       const { block, balance } = await client.account(address);

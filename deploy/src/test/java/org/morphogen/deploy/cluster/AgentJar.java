@@ -20,6 +20,8 @@ final class AgentJar {
         Manifest manifest = new Manifest();
         manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
         manifest.getMainAttributes().putValue("Premain-Class", name);
+        manifest.getMainAttributes().putValue("Agent-Class", name);
+        manifest.getMainAttributes().putValue("Can-Retransform-Classes", "true");
         Path jar = folder.resolve(agent.getSimpleName() + ".jar");
         try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar), manifest);
                 InputStream in = agent.getResourceAsStream("/" + entry)) {

@@ -58,6 +58,9 @@ class BadMachinesIT {
         public void play(Path folder) throws Exception {
             Selection faults = new Selection(folder);
             faults.party().addThird();
+            faults.play("wrong-node", WrongNode::play);
+            faults.play("lying-party", WrongNode::playBesideALyingParty);
+            faults.play("rarely-wrong-node", WrongNode::playRarely);
             // It leaves two members, so it comes last.
             faults.play("removed-first", RemovedFirstMachine::play);
             faults.party().requireNoWrongAnswer();

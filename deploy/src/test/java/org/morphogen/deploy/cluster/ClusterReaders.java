@@ -49,6 +49,11 @@ final class ClusterReaders {
     /** In the format of cluster-readers.mjs. */
     private final Queue<String> javaLines = new ConcurrentLinkedQueue<>();
 
+    private final Queue<MorphogenClient> lastingClients = new ConcurrentLinkedQueue<>();
+
+    /** How many lines each reader had at the last {@link #resume}. */
+    private Map<String, Integer> resumedAt = Map.of();
+
     private ClosingStack withOneName = new ClosingStack(_ -> {});
 
     /** The TypeScript clients run on {@code desk}, which must trust {@code publicCa}. */
@@ -112,6 +117,7 @@ final class ClusterReaders {
         AtomicBoolean isClosing = new AtomicBoolean();
         Optional<MorphogenClient> lasting =
                 reader.endsWith("new") ? Optional.empty() : Optional.of(parts.add(MorphogenClient.connect(settings)));
+        lasting.ifPresent(lastingClients::add);
         parts.add(PeriodicTask.start(reader, MonotonicClock.SYSTEM, PAUSE, () -> {
             try {
                 javaLines.add(reader + " "
@@ -174,18 +180,40 @@ final class ClusterReaders {
         return seconds;
     }
 
+    /** Resumes the lasting clients after corrupt answers, as their users would, and excuses the failures until each has an answer. */
+    void resume() {
+        await().atMost(Waits.TIMEOUT).pollInterval(PAUSE).until(() -> {
+            lastingClients.forEach(MorphogenClient::resume);
+            Files.writeString(desk.home().resolve("resume"), Long.toString(System.nanoTime()));
+            return readers.stream().allMatch(reader -> !isFailure(lines(reader).getLast()));
+        });
+        var _ = awaitFresh();
+        resumedAt = Maps.toMap(readers, reader -> lines(reader).size());
+    }
+
+    List<List<String>> failuresSinceResume() {
+        return readers.stream()
+                .flatMap(reader -> lines(reader).stream().skip(resumedAt.getOrDefault(reader, 0)))
+                .filter(ClusterReaders::isFailure)
+                .toList();
+    }
+
+    private static boolean isFailure(List<String> line) {
+        return line.get(1).equals("failed");
+    }
+
     /** Compares every answer with geth's, and returns how many reads there were. */
     String requireNoWrongAnswer() {
         Map<Boolean, List<List<String>>> byFailure = readers.stream()
                 .flatMap(reader -> lines(reader).stream())
-                .collect(Collectors.partitioningBy(line -> line.get(1).equals("failed")));
+                .collect(Collectors.partitioningBy(ClusterReaders::isFailure));
         List<List<String>> answers = byFailure.getOrDefault(false, List.of());
         List<List<String>> failures = byFailure.getOrDefault(true, List.of());
         Map<String, Long> balances = chain.balancesByBlockHash();
         assertThat(answers)
                 .isNotEmpty()
                 .allSatisfy(line -> assertThat(balances.get(line.get(2))).isEqualTo(Long.valueOf(line.get(3))));
-        assertThat(failures)
+        assertThat(failuresSinceResume())
                 .noneMatch(line -> line.get(2).matches("PROOF_INVALID|PARTY_MISBEHAVES|INTERNAL|undefined"));
         return answers.size() + " right answers, and these failures: "
                 + failures.stream()
