@@ -134,6 +134,13 @@ test('each way to lie ends in the same failure, and the fourth question is not s
   await assert.rejects(client.account(address), failsWith('PARTY_MISBEHAVES'));
   await assert.rejects((await connected(settings)).account(address), failsWith('PARTY_MISBEHAVES'));
 
+  // A liar could claim to have shut a node out, and so get three more guesses as often as it likes.
+  for (const party of parties) {
+    Object.assign(party.behaviour, { replicas: 1, version: 1000 });
+  }
+  await assert.rejects(client.account(address), failsWith('PARTY_MISBEHAVES'));
+  await assert.rejects((await connected(settings)).account(address), failsWith('PARTY_MISBEHAVES'));
+
   delete parties[0].behaviour.received;
   client.resume();
   assert.equal((await client.account(address)).nonce, 1);

@@ -21,6 +21,7 @@ import org.morphogen.client.lookup.Found;
 import org.morphogen.client.lookup.LookupKey;
 import org.morphogen.client.lookup.LookupOutcome;
 import org.morphogen.client.lookup.Unreadable;
+import org.morphogen.client.party.FakeParty;
 import org.morphogen.client.party.FakeSnapshot;
 import org.morphogen.client.party.FakeTable;
 import org.morphogen.client.party.FakeTable.Entry;
@@ -30,6 +31,7 @@ import org.morphogen.client.party.TwoParties;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.fixture.Seeds;
+import org.morphogen.protocol.v1.Shard;
 import org.morphogen.row.Account32;
 import org.morphogen.row.RowTag;
 
@@ -99,9 +101,33 @@ final class LyingPartyTest {
             assertThat(parties.queries()).isEqualTo(before);
 
             lie(_ -> new byte[1]);
+            assertThatNoViewLiftsTheLimit(client);
+            assertThat(parties.queries()).isEqualTo(before);
             client.resume();
             assertThat(client.lookup("accounts", present())).isInstanceOf(Found.class);
         }
+    }
+
+    /** A liar could claim to have shut a node out, and so get three more guesses as often as it likes. */
+    private void assertThatNoViewLiftsTheLimit(MorphogenClient client) {
+        FakeParty liar = parties.party0();
+        List<Shard> shards = liar.coordinators().getFirst().view().getServing().getShardsList();
+        liar.changeServing(serving ->
+                serving.getShardsBuilder(0).getReplicasBuilderList().forEach(replica -> replica.setReady(false)));
+        awaitWithoutNode(client, List.of(0));
+        liar.changeServing(serving -> {
+            serving.setAssignmentVersion(serving.getAssignmentVersion() + 1).clearShards();
+            shards.forEach(shard -> serving.addShards(shard.toBuilder().removeReplicas(0)));
+        });
+        awaitWithoutNode(client, List.of());
+        assertThatThrownBy(() -> client.lookup("accounts", present())).hasMessageContaining("or you resume them");
+    }
+
+    private static void awaitWithoutNode(MorphogenClient client, List<Integer> expected) {
+        await().untilAsserted(() -> {
+            var _ = client.newest();
+            assertThat(client.partiesWithoutNode()).isEqualTo(expected);
+        });
     }
 
     /** The party spoils every other place of a message. Chance hits the same 64 of 128 keys twice once in 10^37 runs. */
