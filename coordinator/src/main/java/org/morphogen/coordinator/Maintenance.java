@@ -24,6 +24,7 @@ import org.morphogen.coordinator.following.epoch.TableLoad;
 import org.morphogen.coordinator.generation.ClusterState;
 import org.morphogen.coordinator.generation.leader.LeaderCommands;
 import org.morphogen.coordinator.generation.view.CodeLimit;
+import org.morphogen.coordinator.health.comparison.NodeTester;
 import org.morphogen.coordinator.health.comparison.ReplicaAuditor;
 import org.morphogen.coordinator.health.condition.ExecutionClientWatch;
 import org.morphogen.coordinator.health.condition.Fallbacks;
@@ -64,7 +65,7 @@ import org.morphogen.transport.GrpcChannels;
 
 /**
  * What a coordinator does to keep its party alive, beside blocks and placement: it renews generations, recovers lost rows, makes backups,
- * compares rows, tries its execution clients, and takes snapshots that it lacks. Thread-safe.
+ * tests nodes, compares rows, tries its execution clients, and takes snapshots that it lacks. Thread-safe.
  */
 final class Maintenance implements AutoCloseable {
     /** No other block takes a block's place once a quarter of the window has followed. */
@@ -87,6 +88,7 @@ final class Maintenance implements AutoCloseable {
     private final Recovery recovery;
     private final SnapshotReach reach;
     private final ReplicaAuditor comparison;
+    private final NodeTester tester;
     private final MissingSnapshots missing;
     private final Optional<Backups> backups;
     private final ExecutionClientWatch executionClients;
@@ -142,11 +144,13 @@ final class Maintenance implements AutoCloseable {
                 settings.party(),
                 cluster.view(),
                 cluster.watch(),
+                () -> cluster.faults().faulty(),
                 library,
                 state.otherParty(),
                 () -> control.get().map(leading -> leading.term().number()).orElse(0L),
                 registry);
         this.removedNames = new RemovedNames(settings.probe(), machines::list, cluster.view()::known);
+        this.tester = new NodeTester(cluster, library, control, clock, registry);
         this.missing = missingSnapshots();
         this.backups = backups(client);
         backups.ifPresent(made -> made.measure(registry));
@@ -303,7 +307,9 @@ final class Maintenance implements AutoCloseable {
         return new MaintenanceState(
                 withForecast(renewal.statusAfter(load)),
                 backups.map(Backups::problems).orElse(List.of()),
-                comparison.differences(),
+                Stream.concat(tester.difference().stream(), comparison.differences().stream())
+                        .toList(),
+                cluster.faults(),
                 load,
                 executionClients.unknownFork(),
                 Stream.concat(chainFacts.warnings().stream(), removedNames.warnings().stream())
@@ -380,6 +386,7 @@ final class Maintenance implements AutoCloseable {
         Duration every = settings.compareEvery();
         if (every.isPositive()) {
             tasks.add(PeriodicTask.start("compare-rows", clock, every, every, comparison::audit));
+            tasks.add(PeriodicTask.start("self-tests", clock, NodeTester.INTERVAL, tester::test));
         }
         backups.ifPresent(made -> tasks.add(PeriodicTask.start("backups", clock, INTERVAL, made::tryStep)));
     }

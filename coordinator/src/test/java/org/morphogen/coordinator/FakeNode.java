@@ -97,6 +97,8 @@ public final class FakeNode implements AutoCloseable {
     private final List<DropRequest> drops = new CopyOnWriteArrayList<>();
     private final Set<ChunkRef> lostChunks = ConcurrentHashMap.newKeySet();
     private volatile int statedWindow;
+    private volatile long lastRepairMillis;
+    private volatile long lastWrongRowsMillis;
     private volatile long memoryBytes = MEMORY_BYTES;
     private volatile List<String> donors = List.of();
     private volatile boolean loading = true;
@@ -172,6 +174,11 @@ public final class FakeNode implements AutoCloseable {
     }
 
     /** Makes the node claim to keep this many epochs. At first it states none. */
+    void stateRepairs(long repairMillis, long wrongRowsMillis) {
+        lastRepairMillis = repairMillis;
+        lastWrongRowsMillis = wrongRowsMillis;
+    }
+
     public void stateWindow(int epochs) {
         statedWindow = epochs;
     }
@@ -194,6 +201,8 @@ public final class FakeNode implements AutoCloseable {
                 .setVersion("1.2.3")
                 .setWindowEpochs(statedWindow)
                 .setNewestTerm(newestTerm)
+                .setLastRepairMillis(lastRepairMillis)
+                .setLastWrongRowsMillis(lastWrongRowsMillis)
                 .setClusterId(cluster.map(ClusterId::hex).orElse(""))
                 .setMemoryLimitBytes(memoryBytes);
         diskFreeBytes.ifPresent(status::setDiskFreeBytes);
@@ -272,6 +281,12 @@ public final class FakeNode implements AutoCloseable {
 
     List<Long> setAside() {
         return List.copyOf(aside.keySet());
+    }
+
+    /** Loses its cluster's id too. */
+    void loseFolder() {
+        cluster = Optional.empty();
+        loseEverything();
     }
 
     public void loseEverything() {

@@ -48,6 +48,8 @@ import org.morphogen.protocol.v1.PruneRequest;
 import org.morphogen.protocol.v1.PruneResponse;
 import org.morphogen.protocol.v1.PublishProgress;
 import org.morphogen.protocol.v1.PublishRequest;
+import org.morphogen.protocol.v1.ReadmitRequest;
+import org.morphogen.protocol.v1.ReadmitResponse;
 import org.morphogen.protocol.v1.RenewRequest;
 import org.morphogen.protocol.v1.RenewResponse;
 import org.morphogen.protocol.v1.SaveProgress;
@@ -255,6 +257,15 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase {
                 reply,
                 () -> ApproveResponse.newBuilder()
                         .addAllApproved(new TreeSet<>(leading().approve(request.getNodeId(), request.getUndo())))
+                        .build());
+    }
+
+    @Override
+    public void readmit(ReadmitRequest request, StreamObserver<ReadmitResponse> reply) {
+        answer(
+                reply,
+                () -> ReadmitResponse.newBuilder()
+                        .addAllFaulty(leading().readmit(request.getNodeId()))
                         .build());
     }
 

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.morphogen.coordinator.cluster.membership.NodeAdmission;
+import org.morphogen.coordinator.cluster.membership.NodeFaults;
 import org.morphogen.coordinator.cluster.membership.NodeObservation;
 import org.morphogen.coordinator.cluster.placement.AssignmentRecord;
 import org.morphogen.coordinator.generation.view.ViewBuilder;
@@ -31,6 +32,7 @@ final class NodeListBuilder {
     private final List<UnrecordedGeneration> unrecorded;
     private final Set<String> drained;
     private final NodeAdmission admission;
+    private final NodeFaults faults;
 
     /**
      * @param recorded which nodes should hold which chunks, according to ZooKeeper; while its records are in doubt, the
@@ -40,6 +42,7 @@ final class NodeListBuilder {
     NodeListBuilder(ObservedParty party, Collection<AssignmentRecord> recorded, Set<String> drained) {
         this.drained = drained;
         this.admission = party.admission();
+        this.faults = party.maintenance().faults();
         this.observations = party.nodes();
         this.unrecorded = UnrecordedGeneration.of(party);
         this.assignments = party.recordsContradiction()
@@ -77,6 +80,12 @@ final class NodeListBuilder {
                 known -> info.setMemoryLimitBytes(known.registration().memoryLimitBytes()));
         observation.flatMap(NodeObservation::status).ifPresent(status -> {
             fill(info, nodeId, status);
+            if (faults.of(nodeId).faulty()) {
+                info.setProblem(faults.of(nodeId).evidence());
+            }
+            if (faults.of(nodeId).shutOut()) {
+                info.setState(State.SHUT_OUT);
+            }
             if (drained.contains(nodeId)) {
                 info.setState(observation.get().isEmpty() ? State.DRAINED : State.DRAINING);
             }

@@ -1,7 +1,9 @@
 package org.morphogen.coordinator.generation;
 
 import org.morphogen.coordinator.cluster.leadership.LeaderFinder;
+import org.morphogen.coordinator.cluster.membership.KnownNodes;
 import org.morphogen.coordinator.cluster.membership.Membership;
+import org.morphogen.coordinator.cluster.membership.NodeFaults;
 import org.morphogen.coordinator.cluster.membership.NodeWatch;
 import org.morphogen.coordinator.cluster.mirror.ZooKeeperMirror;
 import org.morphogen.coordinator.generation.view.ServedView;
@@ -21,4 +23,13 @@ public record ClusterState(
         Membership membership,
         LeaderFinder leaders,
         NodeWatch watch,
-        ServedView view) {}
+        ServedView view) {
+    public NodeFaults faults() {
+        return NodeFaults.in(mirror, paths);
+    }
+
+    /** Returns the nodes that are not shut out. To the leader's work, the others are like nodes that are away. */
+    public KnownNodes inService() {
+        return watch.without(() -> faults().shutOut());
+    }
+}

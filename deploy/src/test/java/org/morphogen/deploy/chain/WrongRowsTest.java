@@ -100,6 +100,23 @@ class WrongRowsTest {
         assertHeals(0, wrong, WrongRowsTest::changeBalance);
     }
 
+    /** The other party vouches for the wrong replica. If the sound one copied from that, the party would have no right rows left. */
+    @Test
+    void aLyingPartyCostsASoundReplicaNoRows() throws Exception {
+        start(2);
+        change(1, 0, WrongRowsTest::changeBalance);
+        change(1, 1, WrongRowsTest::changeBalance);
+        change(0, 1, WrongRowsTest::changeBalance);
+        HeldGenerations sound = nodes.getFirst().getFirst();
+        await().until(() -> sound.damagedChunks() == 1);
+        awaitDifferences("shard 0");
+        assertThat(sound.damagedChunks()).isOne();
+        assertThat(sound.wrongChunks()).isZero();
+
+        change(0, 1, WrongRowsTest::changeBalance);
+        awaitDifferences("party 1");
+    }
+
     /** While a party has no other replica, nothing shows which party is right. */
     @Test
     void theStatusSaysThatTheOtherPartyHasOtherRows() throws Exception {

@@ -40,6 +40,9 @@ import org.morphogen.protocol.v1.DropRequest;
 import org.morphogen.protocol.v1.DropResponse;
 import org.morphogen.protocol.v1.DropRoundRequest;
 import org.morphogen.protocol.v1.DropRoundResponse;
+import org.morphogen.protocol.v1.ForwardServiceGrpc;
+import org.morphogen.protocol.v1.ForwardedAnswer;
+import org.morphogen.protocol.v1.ForwardedRequest;
 import org.morphogen.protocol.v1.GetPublicationRequest;
 import org.morphogen.protocol.v1.HoldRequest;
 import org.morphogen.protocol.v1.HoldResponse;
@@ -53,6 +56,7 @@ import org.morphogen.protocol.v1.NodeControlServiceGrpc.NodeControlServiceStub;
 import org.morphogen.protocol.v1.NodeInventory;
 import org.morphogen.protocol.v1.NodeStatus;
 import org.morphogen.protocol.v1.NodeStatusRequest;
+import org.morphogen.protocol.v1.OriginalCaller;
 import org.morphogen.protocol.v1.OverflowChangeMessage;
 import org.morphogen.protocol.v1.OverflowRequest;
 import org.morphogen.protocol.v1.OverflowResponse;
@@ -72,6 +76,7 @@ import org.morphogen.protocol.v1.RewindResponse;
 import org.morphogen.round.FileParts;
 import org.morphogen.server.cluster.ClusterId;
 import org.morphogen.server.cluster.ClusterIdHeader;
+import org.morphogen.server.cluster.NodeIdHeader;
 import org.morphogen.server.grpc.ServerName;
 import org.morphogen.server.zookeeper.NodeRegistration;
 import org.morphogen.transport.Endpoint;
@@ -86,6 +91,12 @@ import org.morphogen.transport.Upload;
 public final class NodeLink implements AutoCloseable {
     /** Most bytes of a delta that are sent in one message, well below the size that a server accepts. */
     private static final int PART_BYTES = 512 << 10;
+
+    /** A coordinator's subqueries count against the address 0.0.0.0, which no client has. */
+    private static final OriginalCaller COORDINATOR = OriginalCaller.newBuilder()
+            .setAddress(ByteString.copyFrom(new byte[Integer.BYTES]))
+            .setCertified(true)
+            .build();
 
     private final NodeRegistration registration;
     private final ManagedChannel channel;
@@ -176,6 +187,25 @@ public final class NodeLink implements AutoCloseable {
     /** Sends the node a query, as clients do. */
     public CompletableFuture<AnswerRows> query(QueryRequest request, Duration deadline) {
         return QueryCall.send(name(), channel, request, deadline);
+    }
+
+    /** Sends the node a query about its own chunks, as entry nodes do. */
+    public CompletableFuture<AnswerRows> subquery(QueryRequest request, Duration deadline) {
+        return explained(FutureReply.<ForwardedAnswer>to(reply -> {
+                    StreamObserver<ForwardedRequest> call = ForwardServiceGrpc.newStub(checked)
+                            .withInterceptors(clusterHeader, NodeIdHeader.naming(registration.nodeId()))
+                            .withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS)
+                            .forward(reply);
+                    call.onNext(ForwardedRequest.newBuilder()
+                            .setId(1)
+                            .setCaller(COORDINATOR)
+                            .setQuery(request)
+                            .build());
+                    call.onCompleted();
+                }))
+                .thenCompose(answer -> answer.hasRows()
+                        ? CompletableFuture.completedFuture(answer.getRows())
+                        : CompletableFuture.failedFuture(FailureCodec.fromMessage(name(), answer.getFailure())));
     }
 
     /** Commands the node to take a chunk's rows anew from others; returns whether it does. */
@@ -273,6 +303,10 @@ public final class NodeLink implements AutoCloseable {
 
     private String name() {
         return "Node " + registration.nodeId() + " at " + registration.endpoint();
+    }
+
+    public String nodeId() {
+        return registration.nodeId();
     }
 
     /** Returns the host:port at which the party's other processes reach the node. */

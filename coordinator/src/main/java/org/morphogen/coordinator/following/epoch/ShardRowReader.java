@@ -29,12 +29,13 @@ import org.morphogen.protocol.v1.ReadRowsResponse;
 import org.morphogen.protocol.v1.WayRowNumbers;
 import org.morphogen.protocol.v1.WayRows;
 import org.morphogen.row.RowTag;
+import org.morphogen.row.Seal;
 import org.morphogen.snapshot.ChunkId;
 import org.morphogen.snapshot.TableManifest;
 
 /**
  * Reads rows of one table, as they were at an epoch, from the nodes that hold them. Makes several calls at the same time,
- * each to one replica of a shard, and tries the next replica where one fails or is slow. Replicas at the head come first.
+ * each to one replica of a shard, and tries the next replica where one fails, is slow, or returns a wrong seal. Replicas at the head come first.
  */
 final class ShardRowReader implements RowReader {
     /**
@@ -80,14 +81,14 @@ final class ShardRowReader implements RowReader {
     @Override
     public Map<RowPlace, byte[]> find(List<PossibleRow> rows) {
         Map<RowPlace, byte[]> found = new HashMap<>();
-        Deque<PendingRead> pending = new ArrayDeque<>();
+        Deque<CompletableFuture<Map<RowPlace, byte[]>>> pending = new ArrayDeque<>();
         for (List<PossibleRow> wanted : calls(rows)) {
             if (pending.size() == MAX_CALLS) {
-                pending.remove().addTo(found);
+                found.putAll(ParallelSteps.await(pending.remove()));
             }
-            pending.add(new PendingRead(wanted, ask(shardOf(wanted.getFirst().place()), request(wanted))));
+            pending.add(ask(wanted));
         }
-        pending.forEach(read -> read.addTo(found));
+        pending.forEach(read -> found.putAll(ParallelSteps.await(read)));
         return found;
     }
 
@@ -111,47 +112,51 @@ final class ShardRowReader implements RowReader {
         return calls;
     }
 
-    /** A call to a node whose answer may still be on its way. */
-    private final class PendingRead {
-        private final List<PossibleRow> wanted;
-        private final CompletableFuture<ReadRowsResponse> answer;
-
-        PendingRead(List<PossibleRow> wanted, CompletableFuture<ReadRowsResponse> answer) {
-            this.wanted = wanted;
-            this.answer = answer;
-        }
-
-        void addTo(Map<RowPlace, byte[]> found) {
-            addRows(wanted, ParallelSteps.await(answer), found);
-        }
-    }
-
     private ShardRecord shardOf(RowPlace place) {
         ChunkId chunk = new ChunkId(table.name(), place.way(), (int) (place.row() / table.chunkRows()));
         return Optional.ofNullable(shards.get(chunk))
                 .orElseThrow(() -> new IllegalStateException("chunk " + chunk + " is in no shard"));
     }
 
-    private CompletableFuture<ReadRowsResponse> ask(ShardRecord shard, ReadRowsRequest request) {
+    private CompletableFuture<Map<RowPlace, byte[]>> ask(List<PossibleRow> wanted) {
+        ShardRecord shard = shardOf(wanted.getFirst().place());
         List<NodeLink> replicas = shard.replicas().stream()
                 .map(ReplicaRecord::nodeId)
                 .sorted(Comparator.comparing(node -> !atHead.contains(node)))
                 .flatMap(node -> calls.link(node).stream())
                 .toList();
-        return ask(shard, replicas, request);
+        return ask(shard, replicas, wanted, "");
     }
 
-    private CompletableFuture<ReadRowsResponse> ask(
-            ShardRecord shard, List<NodeLink> replicas, ReadRowsRequest request) {
+    /** @param wrongSeals a sentence about each replica so far whose rows were corrupt */
+    private CompletableFuture<Map<RowPlace, byte[]>> ask(
+            ShardRecord shard, List<NodeLink> replicas, List<PossibleRow> wanted, String wrongSeals) {
         if (replicas.isEmpty()) {
             return CompletableFuture.failedFuture(FailureReason.UNAVAILABLE.because(
-                    "No replica of shard " + shard.id() + " answers for epoch " + epoch + "."));
+                    "No replica of shard " + shard.id() + " answers for epoch " + epoch + "." + wrongSeals));
         }
         Duration timeout =
                 replicas.size() == 1 ? calls.deadline() : calls.deadline().dividedBy(DEADLINE_PARTS);
-        return replicas.getFirst()
-                .readRows(request, timeout)
-                .exceptionallyCompose(failed -> ask(shard, replicas.subList(1, replicas.size()), request));
+        NodeLink node = replicas.getFirst();
+        List<NodeLink> others = replicas.subList(1, replicas.size());
+        return node.readRows(request(wanted), timeout)
+                .thenApply(answer -> Optional.of(rows(wanted, answer)))
+                .exceptionally(_ -> Optional.empty())
+                .thenCompose(rows -> {
+                    if (rows.filter(this::areSealed).isPresent()) {
+                        return CompletableFuture.completedFuture(rows.get());
+                    }
+                    String wrong = rows.isEmpty() ? "" : " Node " + node.nodeId() + " returns rows with wrong seals.";
+                    return ask(shard, others, wanted, wrongSeals + wrong);
+                });
+    }
+
+    /** A delta that was built from a corrupt row would corrupt that row at every replica. */
+    private boolean areSealed(Map<RowPlace, byte[]> rows) {
+        Seal seal = table.rowSchema().seal();
+        return rows.entrySet().stream()
+                .allMatch(row ->
+                        seal.matches(row.getKey().way(), row.getKey().row(), row.getValue(), 0, table.rowBytes()));
     }
 
     private ReadRowsRequest request(List<PossibleRow> wanted) {
@@ -174,7 +179,8 @@ final class ShardRowReader implements RowReader {
         return request.build();
     }
 
-    private void addRows(List<PossibleRow> wanted, ReadRowsResponse answer, Map<RowPlace, byte[]> found) {
+    private Map<RowPlace, byte[]> rows(List<PossibleRow> wanted, ReadRowsResponse answer) {
+        Map<RowPlace, byte[]> found = new HashMap<>();
         Map<Integer, ByteString> rows = new HashMap<>();
         for (WayRows way : answer.getWaysList()) {
             rows.put(way.getWay(), way.getRows());
@@ -194,6 +200,7 @@ final class ShardRowReader implements RowReader {
             }
             found.put(place, way.substring(from, from + table.rowBytes()).toByteArray());
         }
+        return found;
     }
 
     private MorphogenException tooFew() {

@@ -1,5 +1,6 @@
 package org.morphogen.coordinator.generation.leader;
 
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -11,6 +12,7 @@ import org.morphogen.coordinator.following.epoch.ProblemLog;
 import org.morphogen.coordinator.generation.ChainFollowerStatuses;
 import org.morphogen.coordinator.generation.LeaderContext;
 import org.morphogen.coordinator.generation.nodes.Approvals;
+import org.morphogen.coordinator.generation.nodes.FaultKeeper;
 import org.morphogen.coordinator.generation.nodes.NodeHealthTracker;
 import org.morphogen.coordinator.generation.nodes.NodeInstructions;
 import org.morphogen.coordinator.generation.nodes.PartyObservation;
@@ -45,6 +47,7 @@ public final class GenerationControl implements AutoCloseable {
     private final LeaderCommands commands;
     private final PlacementKeeper placement;
     private final Approvals approvals;
+    private final FaultKeeper faults;
     private final LeaderLoop loop;
     private final Optional<ChainFollowers> followers;
     private final ChainFollowerStatuses statuses = new ChainFollowerStatuses();
@@ -72,6 +75,7 @@ public final class GenerationControl implements AutoCloseable {
         NodeHealthTracker nodeHealth = new NodeHealthTracker(context.timings(), instructions::refusal, statuses);
         this.placement = new PlacementKeeper(store, context, statuses, nodeHealth);
         this.approvals = new Approvals(store, context.admission());
+        this.faults = new FaultKeeper(store, InstantSource.system());
         this.party = new PartyObserver(context, store, approvals);
         this.publications = new Publications(context, store, party, instructions, statuses, nodeHealth);
         this.kept = new KeptGenerations(store, publications, context.chain().isFollowed());
@@ -85,6 +89,7 @@ public final class GenerationControl implements AutoCloseable {
                 retirement,
                 placement,
                 approvals,
+                faults,
                 unrecorded,
                 kept,
                 this::windowChanged);
@@ -100,7 +105,7 @@ public final class GenerationControl implements AutoCloseable {
                 () -> context.chain().open(context.blocks()).orElseThrow(),
                 new LeaderEpochRecordStore(
                         loop, store, statuses, context.codeLimit(), context.changeLists(), this::windowChanged),
-                context.watch(),
+                context.cluster().inService(),
                 context.library(),
                 context.paths().party(),
                 term.number(),
@@ -130,6 +135,7 @@ public final class GenerationControl implements AutoCloseable {
                 followers.ifPresent(all -> all.follow(List.of()));
                 return;
             }
+            faults.step(party.observe());
             kept.step(party.observe());
             store.staging().ifPresent(publications::step);
             retirement.step(context.timings().clock().nanos(), party.common());

@@ -9,6 +9,7 @@ import org.morphogen.coordinator.cluster.leadership.LeaderTerm;
 import org.morphogen.coordinator.cluster.placement.Forecast;
 import org.morphogen.coordinator.generation.LeaderContext;
 import org.morphogen.coordinator.generation.nodes.Approvals;
+import org.morphogen.coordinator.generation.nodes.FaultKeeper;
 import org.morphogen.coordinator.generation.nodes.PartyObserver;
 import org.morphogen.coordinator.generation.nodes.PlacementKeeper;
 import org.morphogen.coordinator.generation.publication.Publications;
@@ -47,6 +48,7 @@ public final class LeaderCommands {
     private final Retirement retirement;
     private final PlacementKeeper placement;
     private final Approvals approvals;
+    private final FaultKeeper faults;
     private final UnrecordedGenerations unrecorded;
     private final KeptGenerations kept;
     private final Runnable windowChanged;
@@ -61,6 +63,7 @@ public final class LeaderCommands {
             Retirement retirement,
             PlacementKeeper placement,
             Approvals approvals,
+            FaultKeeper faults,
             UnrecordedGenerations unrecorded,
             KeptGenerations kept,
             Runnable windowChanged) {
@@ -73,6 +76,7 @@ public final class LeaderCommands {
         this.retirement = retirement;
         this.placement = placement;
         this.approvals = approvals;
+        this.faults = faults;
         this.unrecorded = unrecorded;
         this.kept = kept;
         this.windowChanged = windowChanged;
@@ -197,6 +201,27 @@ public final class LeaderCommands {
         return change(() -> {
             approvals.approve(party.observe(), nodeId, undo);
             return store.goal().approved();
+        });
+    }
+
+    /** Records that a node has failed its self-tests, and shuts it out if other replicas cover it. */
+    public void failedSelfTests(String nodeId) {
+        change(() -> {
+            faults.failedSelfTests(party.observe(), nodeId);
+            return nodeId;
+        });
+    }
+
+    /**
+     * Forgets a node's wrong answers and repairs, so that it serves again.
+     *
+     * @return ids of the nodes that are still faulty
+     * @throws MorphogenException REQUEST_INVALID when no node has this id
+     */
+    public Set<String> readmit(String nodeId) {
+        return change(() -> {
+            faults.readmit(party.observe(), nodeId);
+            return store.faults().faulty();
         });
     }
 

@@ -251,6 +251,9 @@ final class ViewPublisher {
                         .toBuilder()
                         .setStalled(stall.sentence())
                         .setStallCode(stall.code());
+        built.getShardsBuilderList().stream()
+                .flatMap(shard -> shard.getReplicasBuilderList().stream())
+                .forEach(replica -> replica.setShutOut(now.shutOut().contains(replica.getNodeId())));
         WholeWays.markCutOff(built, node -> now.reachedBy(node, record.generation()));
         return built.setHeadSince(headSince(built))
                 .addAllChangeLists(changeLists.digests(built.getWindowList(), store.view()))

@@ -12,6 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.coordinator.cluster.membership.NodeLink;
 import org.morphogen.coordinator.cluster.membership.NodeObservation;
@@ -81,15 +83,30 @@ public final class NodeInstructions {
         endpoints
                 .keySet()
                 .removeIf(holder -> now.assignments().forNode(holder.nodeId()).isEmpty());
-        for (NodeObservation observation : now.nodes().values()) {
-            String nodeId = observation.registration().nodeId();
-            if (observation.status().isPresent() && !busy.contains(nodeId)) {
-                due(now, observation, sources, kept).stream()
-                        .filter(instruction -> !sentNanos.containsKey(instruction))
-                        .findFirst()
-                        .ifPresent(instruction -> send(instruction, now.nanos()));
-            }
+        now.nodes().values().forEach(node -> sendFirst(node, () -> due(now, node, sources, kept), now));
+        // A node that is shut out must still become empty, or its machine could not be removed.
+        now.shutOut().stream()
+                .flatMap(id -> Stream.ofNullable(watch.observations().get(id)))
+                .forEach(node -> sendFirst(node, () -> drops(now, node, kept), now));
+    }
+
+    private void sendFirst(NodeObservation node, Supplier<List<NodeInstruction>> due, PartyObservation now) {
+        if (node.status().isPresent() && !busy.contains(node.registration().nodeId())) {
+            due.get().stream()
+                    .filter(instruction -> !sentNanos.containsKey(instruction))
+                    .findFirst()
+                    .ifPresent(instruction -> send(instruction, now.nanos()));
         }
+    }
+
+    private static List<NodeInstruction> drops(PartyObservation now, NodeObservation node, KeptRowsPolicy kept) {
+        return now.assignments().unwanted(node).stream()
+                .<NodeInstruction>map(generation -> new NodeInstruction.Drop(
+                        node.registration().nodeId(),
+                        generation,
+                        now.assignments().hasFailed(generation),
+                        kept.setsAside(generation)))
+                .toList();
     }
 
     private static boolean isObsolete(NodeGeneration key, PartyObservation now) {
@@ -110,13 +127,10 @@ public final class NodeInstructions {
     private List<NodeInstruction> due(
             PartyObservation now, NodeObservation observation, List<String> sources, KeptRowsPolicy kept) {
         String nodeId = observation.registration().nodeId();
-        List<NodeInstruction> instructions = new ArrayList<>();
-        now.assignments()
-                .unwanted(observation)
-                .forEach(generation -> instructions.add(new NodeInstruction.Drop(
-                        nodeId, generation, now.assignments().hasFailed(generation), kept.setsAside(generation))));
+        List<NodeInstruction> instructions = new ArrayList<>(drops(now, observation, kept));
         for (NodeAssignment assignment : now.assignments().forNode(nodeId)) {
-            RoutingTable routes = ViewBuilder.routingTable(assignment.whole(), holder -> endpoint(holder, now));
+            RoutingTable routes =
+                    ViewBuilder.routingTable(assignment.whole(), now.shutOut(), holder -> endpoint(holder, now));
             if (needsHold(assignment, observation, sources) || lacks(routes, assignment, observation)) {
                 instructions.add(new NodeInstruction.Hold(nodeId, assignment, sources, routes));
             }

@@ -16,20 +16,24 @@ import org.morphogen.protocol.v1.NodeStatus;
  * The party as its leader sees it at one moment.
  *
  * @param nanos that moment, on the clock of {@link System#nanoTime}
- * @param nodes last known state of each registered node, by node id
+ * @param nodes last known state of each registered node that is not shut out, by node id
  * @param assignments the chunks that each node has to hold
  * @param drained ids of nodes on which nothing new is placed
  * @param admission which of the other nodes may get something
+ * @param shutOut ids of the nodes that have answered wrongly, and count as away
  */
 public record PartyObservation(
         long nanos,
         Map<String, NodeObservation> nodes,
         NodeAssignments assignments,
         Set<String> drained,
-        NodeAdmission admission) {
+        NodeAdmission admission,
+        Set<String> shutOut) {
     /** Fails with REQUEST_INVALID if no registered node has this id, and none has to hold chunks. */
     void requireNode(String nodeId) {
-        if (!nodes.containsKey(nodeId) && assignments.forNode(nodeId).isEmpty()) {
+        if (!nodes.containsKey(nodeId)
+                && !shutOut.contains(nodeId)
+                && assignments.forNode(nodeId).isEmpty()) {
             throw FailureReason.REQUEST_INVALID.because("node: this party has no node '" + nodeId + "'.");
         }
     }

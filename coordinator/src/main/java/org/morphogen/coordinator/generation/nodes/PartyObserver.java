@@ -28,13 +28,15 @@ public final class PartyObserver {
                 ownNodes(),
                 NodeAssignments.of(store),
                 store.goal().drained(),
-                approvals.admission());
+                approvals.admission(),
+                store.faults().shutOut());
     }
 
-    /** Returns the registered nodes without those that hold rows of another cluster. */
+    /** Returns the registered nodes without those that hold rows of another cluster, or are shut out. */
     private SortedMap<String, NodeObservation> ownNodes() {
         SortedMap<String, NodeObservation> nodes = context.watch().observations();
         nodes.values().removeIf(node -> !node.mayServe(store.cluster()));
+        nodes.keySet().removeAll(store.faults().shutOut());
         return nodes;
     }
 

@@ -13,6 +13,7 @@ import org.morphogen.coordinator.cluster.leadership.FencedWriter;
 import org.morphogen.coordinator.cluster.leadership.LeadershipLostException;
 import org.morphogen.coordinator.cluster.leadership.ZnodeWrite;
 import org.morphogen.coordinator.cluster.membership.ClusterRecord;
+import org.morphogen.coordinator.cluster.membership.NodeFaults;
 import org.morphogen.coordinator.cluster.placement.AssignmentRecord;
 import org.morphogen.coordinator.following.epoch.Stall;
 import org.morphogen.coordinator.following.epoch.TableLoad;
@@ -46,6 +47,7 @@ public final class GenerationStore {
     private final NavigableMap<Long, WindowRecord> windows;
     private Optional<ServingRecord> serving;
     private Optional<GoalRecord> goal;
+    private Optional<NodeFaults> faults;
     private ClusterView view;
 
     private GenerationStore(ClusterPaths paths, FencedWriter writer, GenerationStoreReader reader) {
@@ -57,6 +59,7 @@ public final class GenerationStore {
         this.windows = reader.windows();
         this.serving = reader.serving();
         this.goal = reader.goal();
+        this.faults = reader.faults();
         this.view = reader.view();
     }
 
@@ -238,6 +241,15 @@ public final class GenerationStore {
         writer.commit(
                 List.of(ZnodeWrite.put(goal.isPresent(), paths.goal(), GenerationStoreReader.GOAL.encode(wanted))));
         goal = Optional.of(wanted);
+    }
+
+    public NodeFaults faults() {
+        return faults.orElse(NodeFaults.NONE);
+    }
+
+    public void putFaults(NodeFaults found) {
+        writer.commit(List.of(ZnodeWrite.put(faults.isPresent(), paths.faults(), NodeFaults.CODEC.encode(found))));
+        faults = Optional.of(found);
     }
 
     /** Records which nodes have to hold which chunks of a generation. */

@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.KeeperException;
 import org.morphogen.coordinator.cluster.membership.ClusterRecord;
+import org.morphogen.coordinator.cluster.membership.NodeFaults;
 import org.morphogen.coordinator.cluster.placement.AssignmentRecord;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
@@ -52,6 +53,10 @@ final class GenerationStoreReader {
 
     Optional<GoalRecord> goal() {
         return read(paths.goal()).map(bytes -> GOAL.decode(paths.goal(), bytes));
+    }
+
+    Optional<NodeFaults> faults() {
+        return read(paths.faults()).map(bytes -> NodeFaults.CODEC.decode(paths.faults(), bytes));
     }
 
     /** Returns the last cluster view that a leader wrote; one of version 0 if there is none. */

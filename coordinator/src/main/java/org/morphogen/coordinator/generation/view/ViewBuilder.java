@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.morphogen.coordinator.cluster.placement.AssignmentRecord;
@@ -92,13 +93,17 @@ public final class ViewBuilder {
     /**
      * Returns what tells nodes where each chunk of a generation is.
      *
+     * @param shutOut ids of the nodes that are left out wherever a shard has another replica
      * @param endpoint returns where members reach a node
      */
-    public static RoutingTable routingTable(AssignmentRecord assignment, Function<ReplicaRecord, String> endpoint) {
+    public static RoutingTable routingTable(
+            AssignmentRecord assignment, Set<String> shutOut, Function<ReplicaRecord, String> endpoint) {
         RoutingTable.Builder table = RoutingTable.newBuilder();
         for (ShardRecord record : assignment.shards()) {
             Shard.Builder shard = withoutReplicas(record);
+            boolean hasOther = record.replicas().stream().anyMatch(replica -> !shutOut.contains(replica.nodeId()));
             record.holders()
+                    .filter(holder -> !hasOther || !shutOut.contains(holder.nodeId()))
                     .forEach(holder -> shard.addReplicas(Replica.newBuilder()
                             .setNodeId(holder.nodeId())
                             .setEndpoint(endpoint.apply(holder))

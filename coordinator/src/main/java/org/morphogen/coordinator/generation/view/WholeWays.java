@@ -34,7 +34,8 @@ public final class WholeWays {
      * does not, and then sum by themselves.
      */
     public static ServedGeneration forClients(ServedGeneration stored) {
-        List<Shard> real = stored.getShardsList();
+        List<Shard> real =
+                stored.getShardsList().stream().map(WholeWays::withoutShutOut).toList();
         List<Shard> shards = real.stream().allMatch(WholeWays::hasUsableReplica)
                 ? real.stream()
                         .filter(shard -> !EntryShards.waysOf(shard).isEmpty())
@@ -45,6 +46,16 @@ public final class WholeWays {
                 .clearShards()
                 .addAllShards(shards.stream().map(WholeWays::withoutOwnFields).toList())
                 .build();
+    }
+
+    /** Clients would try a replica that is merely not ready, once the others are busy. */
+    private static Shard withoutShutOut(Shard shard) {
+        List<Replica> others = shard.getReplicasList().stream()
+                .filter(replica -> !replica.getShutOut())
+                .toList();
+        return others.isEmpty()
+                ? shard
+                : shard.toBuilder().clearReplicas().addAllReplicas(others).build();
     }
 
     private static boolean hasUsableReplica(Shard shard) {
@@ -76,7 +87,8 @@ public final class WholeWays {
 
     private static Shard withoutOwnFields(Shard shard) {
         Shard.Builder sent = shard.toBuilder();
-        sent.getReplicasBuilderList().forEach(replica -> replica.clearForwards().clearCutOff());
+        sent.getReplicasBuilderList()
+                .forEach(replica -> replica.clearForwards().clearCutOff().clearShutOut());
         return sent.build();
     }
 

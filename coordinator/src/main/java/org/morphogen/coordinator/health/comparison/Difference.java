@@ -1,12 +1,13 @@
 package org.morphogen.coordinator.health.comparison;
 
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.morphogen.protocol.v1.Replica;
 
 /**
  * Rows that differ although they should be equal, where it is not known which are right.
  *
- * @param subject the shard whose replicas differ, or the other party
+ * @param subject the shard whose replicas differ, or the other party; empty if neither is known
  * @param description what differs, in whole sentences
  * @param advice what the operator should do
  */
@@ -22,9 +23,18 @@ public record Difference(String subject, String description, String advice) {
                                         .map(Replica::getNodeId)
                                         .collect(Collectors.joining(", ")),
                                 differing.table().name()),
-                "A third answer decides: set otherParty.coordinators, or add another replica. If you suspect one"
+                "Another replica would decide. 'morphogen admin digests --block N' at both parties shows which one"
+                        + " agrees with the other party. If you suspect one"
                         + " node's machine, stop it, empty its dataDirectory and start it again: it copies its rows"
                         + " from others.");
+    }
+
+    static Difference inSelfTests(Set<String> nodes) {
+        return new Difference(
+                "",
+                "The leader finds wrong answers in the self-tests of %s, and no other node passes them. So the fault may be its own."
+                        .formatted(String.join(", ", nodes)),
+                "Start the nodes that are away. If none is, test the memory of the leader's machine.");
     }
 
     static Difference betweenParties(int otherParty, ShardTable differing) {

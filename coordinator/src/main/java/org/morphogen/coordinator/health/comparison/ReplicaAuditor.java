@@ -3,10 +3,13 @@ package org.morphogen.coordinator.health.comparison;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.morphogen.coordinator.cluster.membership.KnownNodes;
 import org.morphogen.coordinator.cluster.otherparty.OtherPartyWatch;
 import org.morphogen.coordinator.cluster.transfer.SnapshotLibrary;
@@ -15,6 +18,7 @@ import org.morphogen.coordinator.health.comparison.ShardComparison.Outcome;
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.ServedGeneration;
+import org.morphogen.snapshot.ChunkId;
 import org.morphogen.snapshot.Manifest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,32 +36,38 @@ public final class ReplicaAuditor {
     private final int party;
     private final ServedView view;
     private final KnownNodes nodes;
+    private final Supplier<Set<String>> faulty;
     private final SnapshotLibrary library;
     private final OtherPartyWatch otherParty;
     private final LongSupplier term;
     private final MeterRegistry registry;
 
     private volatile List<Difference> differences = List.of();
+    private volatile Set<String> faultyAtComparison = Set.of();
     private Optional<Difference> betweenParties = Optional.empty();
     private int untilParties;
+    private final Set<ChunkId> reloaded = new HashSet<>();
 
     /**
      * Creates an object that compares only in {@link #audit}.
      *
      * @param party number of this party
+     * @param faulty returns the ids of the nodes that are known to answer wrongly, and are not compared
      * @param term the term in which this coordinator leads; 0 while it does not
      */
     public ReplicaAuditor(
             int party,
             ServedView view,
             KnownNodes nodes,
+            Supplier<Set<String>> faulty,
             SnapshotLibrary library,
             OtherPartyWatch otherParty,
             LongSupplier term,
             MeterRegistry registry) {
         this.party = party;
         this.view = view;
-        this.nodes = nodes;
+        this.nodes = nodes.without(faulty);
+        this.faulty = faulty;
         this.library = library;
         this.otherParty = otherParty;
         this.term = term;
@@ -76,10 +86,10 @@ public final class ReplicaAuditor {
 
     /**
      * Returns the differences of which it is not known who is right, as of the last comparison; none while another
-     * coordinator leads.
+     * coordinator leads, or once a node that was compared has turned out faulty.
      */
     public List<Difference> differences() {
-        return term.getAsLong() > 0 ? differences : List.of();
+        return term.getAsLong() > 0 && faultyAtComparison.containsAll(faulty.get()) ? differences : List.of();
     }
 
     /** Compares the replicas once, if this coordinator leads. One thread calls this. */
@@ -94,11 +104,12 @@ public final class ReplicaAuditor {
     }
 
     private void compare(ServedGeneration serving) {
+        Set<String> leftOut = faulty.get();
         Manifest manifest = library.manifest(DeltaCodec.snapshotDigest(serving.getSnapshotDigest()))
                 .manifest();
         List<ShardTable> held = ShardTable.all(serving, manifest);
         Optional<OtherMatrix> other = OtherMatrix.of(otherParty, serving);
-        ShardComparison comparison = new ShardComparison(nodes, party, term.getAsLong(), serving, other);
+        ShardComparison comparison = new ShardComparison(nodes, party, term.getAsLong(), serving, other, reloaded);
         List<Difference> found = new ArrayList<>();
         for (ShardTable each : held) {
             Outcome outcome = comparison.replicas(each);
@@ -121,6 +132,7 @@ public final class ReplicaAuditor {
                 .filter(each -> !differences.contains(each))
                 .forEach(each -> LOG.error("{} {}", each.description(), each.advice()));
         differences = List.copyOf(found);
+        faultyAtComparison = leftOut;
     }
 
     private void compareParties(ShardComparison comparison, List<ShardTable> held) {

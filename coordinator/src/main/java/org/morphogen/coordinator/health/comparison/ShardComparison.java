@@ -34,8 +34,15 @@ import org.slf4j.LoggerFactory;
  * @param term the leader's term, for commands to nodes
  * @param serving the generation to compare
  * @param other the other party's rows of the same state, if it answers for it
+ * @param reloaded the chunks that were loaded again on the other party's word, and have not been equal since; changed here
  */
-record ShardComparison(KnownNodes nodes, int party, long term, ServedGeneration serving, Optional<OtherMatrix> other) {
+record ShardComparison(
+        KnownNodes nodes,
+        int party,
+        long term,
+        ServedGeneration serving,
+        Optional<OtherMatrix> other,
+        Set<ChunkId> reloaded) {
     private static final Logger LOG = LoggerFactory.getLogger(ShardComparison.class);
     private static final SecureRandom RANDOM = new SecureRandom();
     /** A node that is busy with clients' queries may need a while. */
@@ -45,7 +52,7 @@ record ShardComparison(KnownNodes nodes, int party, long term, ServedGeneration 
 
     /** How a comparison has ended. */
     enum Outcome {
-        /** There were not two answers to compare. */
+        /** There were not two answers to compare, or they did not differ again. */
         NONE,
         EQUAL,
         /** A replica was wrong, and takes its rows anew. */
@@ -61,21 +68,25 @@ record ShardComparison(KnownNodes nodes, int party, long term, ServedGeneration 
         }
         RandomLookups lookups = new RandomLookups(held.table(), RANDOM);
         Map<String, AnswerRows> answers = ask(held.shard(), lookups, held.chunks());
-        if (!differ(answers)) {
-            return answers.size() > 1 ? Outcome.EQUAL : Outcome.NONE;
+        if (answers.size() < 2) {
+            return Outcome.NONE;
         }
-        boolean renewed = false;
+        if (!differ(answers)) {
+            held.chunks().forEach(reloaded::remove);
+            return Outcome.EQUAL;
+        }
+        Outcome outcome = Outcome.NONE;
         for (ChunkId chunk : held.chunks()) {
-            // The same keys again: the chunks' answers add up to those above, so those of one chunk must differ.
             Map<String, AnswerRows> each = ask(held.shard(), lookups, List.of(chunk));
-            if (differ(each)) {
-                if (!renew(chunk, lookups, each)) {
-                    return Outcome.UNCLEAR;
+            // Wrong rows give the same answer again. Other wrong answers are for the self-tests to find.
+            if (differ(each) && each.equals(ask(held.shard(), lookups, List.of(chunk)))) {
+                if (!renewByOwnEvidence(chunk, each)) {
+                    return reloadByOtherParty(chunk, lookups, each) ? Outcome.RENEWED : Outcome.UNCLEAR;
                 }
-                renewed = true;
+                outcome = Outcome.RENEWED;
             }
         }
-        return renewed ? Outcome.RENEWED : Outcome.UNCLEAR;
+        return outcome;
     }
 
     /** Whether all ready replicas of a shard contradict the other party. Fails if the other party does not answer. */
@@ -113,18 +124,36 @@ record ShardComparison(KnownNodes nodes, int party, long term, ServedGeneration 
         return answers;
     }
 
-    /** Has those replicas take a chunk anew that have it wrong. Returns false if nothing shows which these are. */
-    private boolean renew(ChunkId chunk, RandomLookups lookups, Map<String, AnswerRows> answers) {
+    /** Has the replicas copy a chunk that are outvoted, or have a wrong seal. Returns false if there are none. */
+    private boolean renewByOwnEvidence(ChunkId chunk, Map<String, AnswerRows> answers) {
         Set<String> right = majority(answers);
-        if (right.isEmpty()) {
-            right = confirmed(chunk, lookups, answers);
-        }
-        if (right.isEmpty()) {
-            return answers.keySet().stream().anyMatch(node -> renew(node, chunk, true));
-        }
+        return right.isEmpty()
+                ? answers.keySet().stream()
+                        .anyMatch(node -> renew(node, chunk, request(chunk).setOnlyIfDamaged(true)))
+                : renewOthers(right, answers, chunk, request(chunk));
+    }
+
+    /**
+     * The other party may lie, and a sound node that copied a wrong one's rows would lose the party's only right ones. So its word
+     * only makes a node load the chunk from its own disk, and only once.
+     */
+    private boolean reloadByOtherParty(ChunkId chunk, RandomLookups lookups, Map<String, AnswerRows> answers) {
+        Set<String> right = confirmed(chunk, lookups, answers);
+        return !right.isEmpty()
+                && reloaded.add(chunk)
+                && renewOthers(
+                        right,
+                        answers,
+                        chunk,
+                        request(chunk).setOnlyIfDamaged(true).setFromDisk(true));
+    }
+
+    private boolean renewOthers(
+            Set<String> right, Map<String, AnswerRows> answers, ChunkId chunk, RenewChunkRequest.Builder request) {
         Set<String> wrong = new HashSet<>(answers.keySet());
         wrong.removeAll(right);
-        return wrong.stream().filter(node -> renew(node, chunk, false)).count() == wrong.size();
+        return !wrong.isEmpty()
+                && wrong.stream().filter(node -> renew(node, chunk, request)).count() == wrong.size();
     }
 
     /** Returns the nodes that give the answer of more than half of all; empty if there is none. */
@@ -149,21 +178,23 @@ record ShardComparison(KnownNodes nodes, int party, long term, ServedGeneration 
         }
     }
 
-    private boolean renew(String node, ChunkId chunk, boolean onlyIfDamaged) {
-        RenewChunkRequest request = RenewChunkRequest.newBuilder()
+    private RenewChunkRequest.Builder request(ChunkId chunk) {
+        return RenewChunkRequest.newBuilder()
                 .setTerm(term)
                 .setParty(party)
                 .setGeneration(serving.getGeneration())
-                .setChunk(DeltaCodec.write(chunk))
-                .setOnlyIfDamaged(onlyIfDamaged)
-                .build();
+                .setChunk(DeltaCodec.write(chunk));
+    }
+
+    private boolean renew(String node, ChunkId chunk, RenewChunkRequest.Builder request) {
         try {
-            boolean renewed = nodes.link(node).isPresent()
-                    && nodes.link(node)
-                            .get()
-                            .renewChunk(request, RENEWAL_DEADLINE)
-                            .join();
-            if (renewed) {
+            boolean renewed = nodes.link(node)
+                    .map(link ->
+                            link.renewChunk(request.build(), RENEWAL_DEADLINE).join())
+                    .orElse(false);
+            if (renewed && request.getFromDisk()) {
+                LOG.warn("{} differs from the other party in chunk {} and is loading it again from disk.", node, chunk);
+            } else if (renewed) {
                 LOG.error(
                         "{} has wrong rows in chunk {} and is copying them again from other replicas. Check its"
                                 + " machine.",

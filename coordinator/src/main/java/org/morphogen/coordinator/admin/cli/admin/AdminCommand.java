@@ -27,6 +27,7 @@ import picocli.CommandLine.Spec;
             RestoreCommand.class,
             PruneCommand.class,
             ApproveCommand.class,
+            ReadmitCommand.class,
             DrainCommand.class,
             RenewCommand.class,
             PlanCommand.class,
