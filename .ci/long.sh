@@ -4,7 +4,7 @@ set -eu
 trap 'exit 130' INT TERM
 cd "$(dirname -- "$0")/.."
 
-required="units gpu-9 gpu-10 parties accidents lost-rows partitions members chains large-blocks releases platforms arm64 fresh-clone gateway-osaka provider-osaka gateway-amsterdam provider-amsterdam bench"
+required="units gpu-9 gpu-10 parties accidents lost-rows partitions members bad-machines chains large-blocks releases platforms arm64 fresh-clone gateway-osaka provider-osaka gateway-amsterdam provider-amsterdam bench"
 chains=BinaryTreeIT,GethChainIT,LiveChainIT,CarriedValuesIT,ExecutionApisIT,OutagesIT,TorIT
 # The commit of the newest release, whose wallets and servers meet today's.
 release=8bcdc731
@@ -21,6 +21,7 @@ Without a PART, all but soak run. Each of those takes under an hour on two cores
   lost-rows    parties meet disks that are mounted late, and come back from their backups
   partitions   the manual's cluster, on hosts of its own, loses machines and links; divided clusters are upgraded
   members      a party grows to three hosts by one command each, loses them, and replaces them
+  bad-machines three members meet wrong nodes, hangs, old folders, new addresses and removals
   chains       parties and wallets follow geth and anvil, through outages and through Tor
   large-blocks parties and wallets follow 300 blocks full of logs, at their default heaps
   releases     a whole release is made and installed; the last release's wallets and servers meet today's
@@ -107,11 +108,12 @@ run_part() {
     case $part in
         units) run -pl '!bench' -DskipITs "-Dtest.groups=$full_forms" "$@" && units_in_typescript ;;
         gpu-*) run -pl shard-node -am -DskipITs -Dtest.groups=gpu "-Dmorphogen.capability=${part#*-}" "$@" ;;
-        parties) run_its "*IT,!AccidentsIT,!DividedPartyIT,!LostRowsIT,!MembersIT,!PartitionsIT,!PlatformsIT,!ZooKeeperQuorumIT,!ReleaseIT,!ThreeCommandsIT,!WalletsIT#allCases+besideARelease+largeBlocks,!$(echo "$chains" | sed 's/,/,!/g')" "$@" ;;
+        parties) run_its "*IT,!AccidentsIT,!BadMachinesIT,!DividedPartyIT,!LostRowsIT,!MembersIT,!PartitionsIT,!PlatformsIT,!ZooKeeperQuorumIT,!ReleaseIT,!ThreeCommandsIT,!WalletsIT#allCases+besideARelease+largeBlocks,!$(echo "$chains" | sed 's/,/,!/g')" "$@" ;;
         accidents) build_release && run_its AccidentsIT "-Dreleased=$released" "$@" ;;
         lost-rows) run_its LostRowsIT "$@" ;;
         partitions) build_release && run_its PartitionsIT,ZooKeeperQuorumIT,DividedPartyIT "-Dreleased=$released" "$@" ;;
         members) build_release && run_its MembersIT "-Dreleased=$released" "$@" ;;
+        bad-machines) run_its BadMachinesIT "$@" ;;
         chains) build_release && run_its "$chains" "-Dreleased=$released" "$@" ;;
         # These servers live long enough for the second compiler to pay.
         large-blocks) run_its 'WalletsIT#largeBlocks' -Dtest.jvm.compilers=-XX:+TieredCompilation "$@" ;;
