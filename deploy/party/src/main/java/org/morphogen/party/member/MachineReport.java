@@ -34,6 +34,7 @@ record MachineReport(Observation party) {
                 .setName(machine.getName())
                 .setHost(machine.getHost())
                 .setNodeId(Roster.nodeId(machine))
+                .setCoordinatorId(Roster.coordinatorId(machine))
                 .setState(state(machine))
                 .addAllRoles(roles(machine))
                 .setRelease(party.greeting(machine).map(Greeting::getRelease).orElse(""))
