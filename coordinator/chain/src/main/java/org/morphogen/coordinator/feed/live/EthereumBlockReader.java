@@ -36,6 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class EthereumBlockReader implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EthereumBlockReader.class);
+    private static final int FEW_HEADERS = 8;
 
     private final EthereumNodeConnection node;
     private final Optional<AccessListReader> lists;
@@ -56,8 +57,10 @@ public final class EthereumBlockReader implements AutoCloseable {
      * are left out.
      */
     Map<Long, BlockHeader> headers(List<Long> numbers) throws InterruptedException {
-        List<RpcAnswer<Optional<BlockHeader>>> answers =
-                node.ask(numbers.stream().map(RpcCall::header).toList(), BlockHeaderReader::ofNode);
+        List<RpcCall> calls = numbers.stream().map(RpcCall::header).toList();
+        List<RpcAnswer<Optional<BlockHeader>>> answers = calls.size() <= FEW_HEADERS
+                ? node.askBriefly(calls, BlockHeaderReader::ofNode)
+                : node.ask(calls, BlockHeaderReader::ofNode);
         Map<Long, BlockHeader> headers = new HashMap<>();
         for (int i = 0; i < numbers.size(); i++) {
             long number = numbers.get(i);
@@ -68,7 +71,7 @@ public final class EthereumBlockReader implements AutoCloseable {
 
     /** Returns the header of the execution client's newest block. */
     public Optional<BlockHeader> newest() throws InterruptedException {
-        return switch (node.ask(List.of(RpcCall.newestHeader()), BlockHeaderReader::ofNode)
+        return switch (node.askBriefly(List.of(RpcCall.newestHeader()), BlockHeaderReader::ofNode)
                 .getFirst()) {
             case RpcAnswer.Refusal<Optional<BlockHeader>> refusal -> throw refused("its newest block", refusal);
             case RpcAnswer.Result<Optional<BlockHeader>>(Optional<BlockHeader> header) -> header;

@@ -1,9 +1,11 @@
 package org.morphogen.coordinator.feed.rpc;
 
 import com.fasterxml.jackson.core.JacksonException;
+import com.google.common.collect.Comparators;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.http.HttpTimeoutException;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.coordinator.feed.FeedLimits;
@@ -11,6 +13,7 @@ import org.morphogen.coordinator.feed.json.InvalidJsonException;
 import org.morphogen.coordinator.feed.rpc.RpcReplyReader.ResultReader;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.transport.http.DirectHttp;
 import org.morphogen.transport.http.EthereumNodeHttp;
 import org.morphogen.transport.http.EthereumNodeUrl;
 import org.morphogen.transport.http.PrintableText;
@@ -26,14 +29,17 @@ public final class EthereumNodeConnection implements AutoCloseable {
     private static final String PORT_ADVICE =
             "Check that it is running and that the URL points to its JSON-RPC port, usually 8545.";
 
+    /** A client that takes longer for a few headers hangs, and a spare must take over long before wallets refuse the head. */
+    private static final Duration MAX_BRIEF_TIME = Duration.ofSeconds(10);
+
     private final EthereumNodeUrl url;
     private final FeedLimits limits;
-    private final EthereumNodeHttp http;
+    private final DirectHttp transport;
 
     public EthereumNodeConnection(EthereumNodeUrl url, FeedLimits limits) {
         this.url = url;
         this.limits = limits;
-        this.http = new EthereumNodeHttp(url, limits.requestTime(), EthereumNodeHttp.Encoding.IDENTITY);
+        this.transport = new DirectHttp(limits.requestTime());
     }
 
     /**
@@ -41,13 +47,24 @@ public final class EthereumNodeConnection implements AutoCloseable {
      * type.
      */
     public <T> List<RpcAnswer<T>> ask(List<RpcCall> calls, ResultReader<T> results) throws InterruptedException {
+        return ask(calls, results, limits.requestTime());
+    }
+
+    /** Does the same for calls that cost the execution client next to nothing, and so gives up sooner. */
+    public <T> List<RpcAnswer<T>> askBriefly(List<RpcCall> calls, ResultReader<T> results) throws InterruptedException {
+        return ask(calls, results, Comparators.min(limits.requestTime(), MAX_BRIEF_TIME));
+    }
+
+    private <T> List<RpcAnswer<T>> ask(List<RpcCall> calls, ResultReader<T> results, Duration time)
+            throws InterruptedException {
+        EthereumNodeHttp http = new EthereumNodeHttp(url, time, EthereumNodeHttp.Encoding.IDENTITY, transport);
         try {
             return http.post(RpcCall.body(calls), limits.replyBytes(), (status, body) -> {
                 requireOk(status);
                 return RpcReplyReader.read(body, calls.size(), results);
             });
         } catch (IOException | RuntimeException e) {
-            throw failure(e);
+            throw failure(e, time);
         }
     }
 
@@ -84,7 +101,7 @@ public final class EthereumNodeConnection implements AutoCloseable {
 
     @Override
     public void close() {
-        http.close();
+        transport.close();
     }
 
     private void requireOk(int status) {
@@ -100,11 +117,10 @@ public final class EthereumNodeConnection implements AutoCloseable {
         }
     }
 
-    private MorphogenException failure(Exception failed) {
+    private MorphogenException failure(Exception failed, Duration time) {
         return switch (failed) {
             case MorphogenException known -> known;
-            case HttpTimeoutException late ->
-                unavailable("did not answer within " + limits.requestTime().toMillis() + " ms", late);
+            case HttpTimeoutException late -> unavailable("did not answer within " + time.toMillis() + " ms", late);
             case ReplyTooLargeException large -> unavailable("sent an unusable reply: " + large.getMessage(), large);
             case InvalidJsonException bad -> unavailable("sent an unusable reply: " + bad.getMessage(), bad);
             case JacksonException broken ->

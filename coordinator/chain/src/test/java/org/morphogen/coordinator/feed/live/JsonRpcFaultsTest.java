@@ -202,6 +202,18 @@ public class JsonRpcFaultsTest {
     }
 
     @Test
+    @Tag("long")
+    void aClientThatHangsIsGivenUpSoonerThanATrace() {
+        CountDownLatch end = new CountDownLatch(1);
+        node.fail(_ -> end.await());
+        try {
+            assertUnavailable(catchThrowable(feed::newestBlock), "did not answer within 10000 ms");
+        } finally {
+            end.countDown();
+        }
+    }
+
+    @Test
     void triesAgainWithinTheWait() throws InterruptedException {
         node.fail(FakeEthereumNode.reply(503, ""), FakeEthereumNode.reply(200, "]"));
 
