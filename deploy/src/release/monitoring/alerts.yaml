@@ -143,6 +143,41 @@ groups:
         annotations:
           summary: "A node had wrong rows and has copied them again"
           action: "The leader's log names the node. Test its machine if it happens again."
+      - alert: MorphogenNodeWrong
+        expr: max by (job) (morphogen_party_problems{kind=~"NODE_SHUT_OUT|REPAIRS_RECUR"}) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "A node is shut out for wrong answers, or needs one repair after another"
+          action: "morphogen admin status names it. Test its machine's memory; morphogen admin readmit then lets it back in."
+      - alert: MorphogenMachineAway
+        expr: max by (job) (morphogen_party_problems{kind="MACHINE_AWAY"}) > 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "A machine of the party does not answer"
+          action: "morphogen admin status names it. Start it, or remove it if it is lost for good."
+      - alert: MorphogenEnsembleSplit
+        expr: max by (job) (morphogen_party_problems{kind="ENSEMBLE_SPLIT"}) > 0
+        for: 3m
+        labels: { severity: critical }
+        annotations:
+          summary: "The members' ZooKeeper servers follow different leaders"
+          action: "Repair the network between the members; they then mend it by themselves."
+      - alert: MorphogenMemoryShort
+        expr: max by (job) (morphogen_party_warnings{kind="MEMORY_SHORT"}) > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "The members' memory holds no second replica, or will not after the next renewal"
+          action: "Add memory or a machine."
+      - alert: MorphogenRemovedNameAnswers
+        expr: max by (job) (morphogen_party_warnings{kind="REMOVED_NAME_ANSWERS"}) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The name of a removed machine still answers as this party"
+          action: "morphogen admin status has the name. Point it at a member, or delete it."
       - alert: MorphogenCertificateEnds
         expr: morphogen_certificate_days <= morphogen_certificate_warning_days
         labels: { severity: warning }

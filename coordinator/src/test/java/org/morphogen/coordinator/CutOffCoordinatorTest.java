@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.cluster.membership.CoordinatorLinks;
 import org.morphogen.protocol.v1.ClusterView;
+import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.Problem;
 import org.morphogen.server.zookeeper.ClusterPaths;
 
@@ -62,9 +63,12 @@ final class CutOffCoordinatorTest {
 
             nodes.forEach(node -> node.setHanging(true));
             await().until(() -> leader.leadingTerm() == 0);
-            assertThat(party.status("c1").getCondition().getProblemsList())
+            PartyStatus cut = party.awaitStatus(
+                    "c1",
+                    status -> status.getCondition().getProblemsList().stream()
+                            .anyMatch(problem -> problem.getKind() == Problem.Kind.LINK_CUT));
+            assertThat(cut.getCondition().getProblemsList())
                     .extracting(Problem::getKind)
-                    .contains(Problem.Kind.LINK_CUT)
                     .doesNotContain(Problem.Kind.NODE_UNREACHABLE);
 
             other.delete().forPath(path);

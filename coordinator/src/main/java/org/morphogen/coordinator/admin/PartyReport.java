@@ -1,5 +1,7 @@
 package org.morphogen.coordinator.admin;
 
+import com.google.common.util.concurrent.Uninterruptibles;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -27,11 +29,15 @@ import org.morphogen.protocol.v1.Problem;
 /** What a coordinator knows of its party, for administrators and for the status page. Thread-safe. */
 public record PartyReport(PartyStateReader party, ConditionWatch condition, Supplier<MaintenanceState> maintenance) {
     private static final Set<Problem.Kind> DOUBTFUL = Set.of(Problem.Kind.ZOOKEEPER_AWAY, Problem.Kind.RECORDS_LOST);
+    private static final Duration PAUSE = Duration.ofMillis(100);
+
+    /** A poll begins within a second, and ends within two more. */
+    private static final int MAX_PAUSES = 40;
 
     /** Returns the party's condition and what it serves. */
     public PartyStatus status() {
         // The condition is checked first: if ZooKeeper is lost meanwhile, no leader is named beside that problem.
-        PartyCondition checked = condition.check();
+        PartyCondition checked = knownCondition();
         ClusterView view = party.currentView();
         Optional<CoordinatorRegistration> leader = party.leader();
         PartyStatus.Builder status = PartyStatus.newBuilder()
@@ -52,6 +58,16 @@ public record PartyReport(PartyStateReader party, ConditionWatch condition, Supp
         party.staged().map(PublicationReport::message).ifPresent(status::setStaged);
         party.observations().values().forEach(node -> node.status().ifPresent(known -> describe(known, status)));
         return status.build();
+    }
+
+    /** Waits for the first answers of nodes that have just registered, or to a coordinator that has just started. */
+    private PartyCondition knownCondition() {
+        PartyCondition checked = condition.check();
+        for (int i = 0; i < MAX_PAUSES && checked.getState() == PartyCondition.State.UNKNOWN; i++) {
+            Uninterruptibles.sleepUninterruptibly(PAUSE);
+            checked = condition.check();
+        }
+        return checked;
     }
 
     private static void describe(NodeStatus node, PartyStatus.Builder status) {

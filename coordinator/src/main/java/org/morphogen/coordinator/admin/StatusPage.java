@@ -1,23 +1,19 @@
 package org.morphogen.coordinator.admin;
 
 import com.google.common.html.HtmlEscapers;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.morphogen.coordinator.health.condition.RecentBlocks;
 import org.morphogen.coordinator.health.condition.RecentBlocks.TakenBlock;
 import org.morphogen.protocol.v1.CoordinatorInfo;
 import org.morphogen.protocol.v1.GenerationInfo;
+import org.morphogen.protocol.v1.MachineInfo;
 import org.morphogen.protocol.v1.MachineList;
 import org.morphogen.protocol.v1.NodeInfo;
 import org.morphogen.protocol.v1.PartyCondition;
@@ -36,8 +32,7 @@ import org.morphogen.settings.ByteSize;
  * itself up to date, and needs nothing from elsewhere. Thread-safe.
  */
 public record StatusPage(PartyReport report, RecentBlocks blocks, Supplier<Optional<MachineList>> machines) {
-    private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
+    private static final String TEMPLATE = LivePage.resource(StatusPage.class, "status.html");
 
     /** Returns the page as it is now. */
     public String html() {
@@ -47,7 +42,9 @@ public record StatusPage(PartyReport report, RecentBlocks blocks, Supplier<Optio
                 + warnings(status.getCondition())
                 + catchUps(status.getCondition())
                 + staged(status)
-                + machines.get().map(StatusPage::machines).orElse("")
+                + machines.get()
+                        .map(list -> machines(list, status.getCondition()))
+                        .orElse("")
                 + nodes(report.nodes().getNodesList())
                 + coordinators(status.getCoordinatorsList())
                 + coming(status.getCondition())
@@ -56,18 +53,10 @@ public record StatusPage(PartyReport report, RecentBlocks blocks, Supplier<Optio
                         report.generations().getGenerationsList(),
                         status.getView().getServing().getGeneration())
                 + blocks(blocks.newestFirst(), status.getLeaderId().equals(status.getCoordinatorId()));
-        return template()
+        return TEMPLATE.replace("{script}", LivePage.SCRIPT)
                 .replace("{party}", Integer.toString(status.getParty()))
                 .replace("{state}", status.getCondition().getState().name())
                 .replace("{content}", content);
-    }
-
-    private static String template() {
-        try (InputStream in = Objects.requireNonNull(StatusPage.class.getResourceAsStream("status.html"))) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new IllegalStateException("the program's own page cannot be read", e);
-        }
     }
 
     private static String summary(PartyStatus status) {
@@ -81,15 +70,16 @@ public record StatusPage(PartyReport report, RecentBlocks blocks, Supplier<Optio
                         word(status.getCondition().getState()),
                         leader,
                         text(status.getCoordinatorId()),
-                        TIME.format(Instant.now()));
+                        LivePage.time(Instant.now()));
     }
 
-    private static String problems(PartyStatus status) {
+    static String problems(PartyStatus status) {
         if (status.getCondition().getProblemsCount() == 0) {
             return "<h2>Problems</h2><p>None.</p>";
         }
         return "<h2>Problems</h2><ul class=\"problems\">"
                 + status.getCondition().getProblemsList().stream()
+                        .filter(problem -> problem.getCausedByValue() == 0)
                         .map(StatusPage::problem)
                         .collect(Collectors.joining())
                 + "</ul>";
@@ -98,10 +88,11 @@ public record StatusPage(PartyReport report, RecentBlocks blocks, Supplier<Optio
     private static String problem(Problem problem) {
         String since = problem.getSince() == 0
                 ? ""
-                : " <span class=\"quiet\">Since " + TIME.format(Instant.ofEpochSecond(problem.getSince()))
+                : " <span class=\"quiet\">Since " + LivePage.time(Instant.ofEpochSecond(problem.getSince()))
                         + " UTC.</span>";
-        String subject = problem.getSubject().isEmpty() ? "" : "<strong>" + text(problem.getSubject()) + "</strong>: ";
-        return "<li>" + subject + text(problem.getDescription()) + since + "<br>What to do: "
+        String subject = problem.getMachine().isEmpty() ? problem.getSubject() : problem.getMachine();
+        return "<li><strong>" + problem.getKind() + (subject.isEmpty() ? "" : ", " + text(subject)) + "</strong>: "
+                + text(problem.getDescription()) + since + "<br>What to do: "
                 + text(problem.getAdvice()) + "</li>";
     }
 
@@ -109,8 +100,9 @@ public record StatusPage(PartyReport report, RecentBlocks blocks, Supplier<Optio
         return condition.getWarningsCount() == 0
                 ? ""
                 : condition.getWarningsList().stream()
-                        .map(warning -> "<li>" + text(warning.getDescription()) + "<br>What to do: "
-                                + text(warning.getAdvice()) + "</li>")
+                        .map(warning ->
+                                "<li><strong>" + warning.getKind() + "</strong>: " + text(warning.getDescription())
+                                        + "<br>What to do: " + text(warning.getAdvice()) + "</li>")
                         .collect(Collectors.joining("", "<h2>Warnings</h2><ul class=\"problems\">", "</ul>"));
     }
 
@@ -158,15 +150,16 @@ public record StatusPage(PartyReport report, RecentBlocks blocks, Supplier<Optio
                                         : ", about " + condition.getMinutesLeft() + " min left");
     }
 
-    static String machines(MachineList list) {
+    static String machines(MachineList list, PartyCondition condition) {
         return table(
                         "Machines",
                         "<th>Machine<th>State<th>Roles<th>Share<th>Memory for chunks<th>Version<th>Node<th>Address",
                         list.getMachinesList().stream()
-                                .map(one -> "<tr><th scope=\"row\">%s<td>%s<td>%s<td>%d%%<td>%s<td>%s<td>%s<td>%s"
+                                .map(one -> "<tr%s><th scope=\"row\">%s<td>%s<td>%s<td>%d%%<td>%s<td>%s<td>%s<td>%s"
                                         .formatted(
+                                                colour(one, condition),
                                                 text(one.getName()),
-                                                word(one.getState()),
+                                                word(state(one, condition)),
                                                 text(String.join(", ", one.getRolesList())),
                                                 one.getSharePercent(),
                                                 new ByteSize(one.getRoomBytes()),
@@ -175,6 +168,25 @@ public record StatusPage(PartyReport report, RecentBlocks blocks, Supplier<Optio
                                                 text(one.getHost())))
                                 .toList())
                 + "<p>" + text(list.getSurvives()) + "</p>";
+    }
+
+    /** The list stands still while ZooKeeper has no quorum, and the condition does not. */
+    private static MachineInfo.State state(MachineInfo machine, PartyCondition condition) {
+        return problemsOf(machine, condition).anyMatch(problem -> problem.getKind() == Problem.Kind.MACHINE_AWAY)
+                ? MachineInfo.State.AWAY
+                : machine.getState();
+    }
+
+    private static String colour(MachineInfo machine, PartyCondition condition) {
+        if (state(machine, condition) == MachineInfo.State.AWAY) {
+            return " class=\"bad\"";
+        }
+        return problemsOf(machine, condition).findAny().isPresent() ? " class=\"poor\"" : "";
+    }
+
+    private static Stream<Problem> problemsOf(MachineInfo machine, PartyCondition condition) {
+        return condition.getProblemsList().stream()
+                .filter(problem -> problem.getMachine().equals(machine.getName()));
     }
 
     private static String nodes(List<NodeInfo> nodes) {
@@ -276,7 +288,7 @@ public record StatusPage(PartyReport report, RecentBlocks blocks, Supplier<Optio
                                 .map(block -> "<tr><th scope=\"row\">%d<td><time>%s</time><td>%d&nbsp;ms<td>%d"
                                         .formatted(
                                                 block.number(),
-                                                TIME.format(block.at()),
+                                                LivePage.time(block.at()),
                                                 block.took().toMillis(),
                                                 block.generation()))
                                 .toList());

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 import org.morphogen.protocol.v1.ClusterView;
+import org.morphogen.protocol.v1.MachineInfo;
+import org.morphogen.protocol.v1.MachineList;
 import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.PartyStatus;
+import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.Replica;
 import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.protocol.v1.Shard;
@@ -32,6 +35,24 @@ class StatusPageTest {
                 .build());
 
         assertThat(shards).contains("<td>1 of 2<td>n1, n2 (does not respond)");
+    }
+
+    @Test
+    void aMachineThatIsAwayIsOneProblemAndAColouredRowWhateverTheListSays() {
+        PartyCondition.Builder condition = PartyCondition.newBuilder();
+        condition.addProblemsBuilder().setKind(Problem.Kind.MACHINE_AWAY).setMachine("b.example");
+        condition.addProblemsBuilder().setKind(Problem.Kind.NODE_MISSING).setCausedBy(Problem.Kind.MACHINE_AWAY);
+        MachineList.Builder list = MachineList.newBuilder();
+        list.addMachinesBuilder().setName("a.example").setState(MachineInfo.State.UP);
+        list.addMachinesBuilder().setName("b.example").setState(MachineInfo.State.UP);
+
+        assertThat(StatusPage.problems(
+                        PartyStatus.newBuilder().setCondition(condition).build()))
+                .containsOnlyOnce("<li>")
+                .contains("MACHINE_AWAY, b.example");
+        assertThat(StatusPage.machines(list.build(), condition.build()))
+                .contains("<tr><th scope=\"row\">a.example<td>up")
+                .contains("<tr class=\"bad\"><th scope=\"row\">b.example<td>away");
     }
 
     @Test

@@ -14,6 +14,7 @@ import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.ServedGeneration;
+import org.morphogen.server.cluster.LookupVerdict;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,7 +27,9 @@ public final class ConditionWatch {
 
     private final Supplier<ObservedParty> party;
     private final Function<ClusterView, DiskSpace> space;
+    private final MemberWatch memberWatch;
     private final InstantSource clock;
+    private final Streaks cuts = new Streaks();
     private final ProblemHistory history = new ProblemHistory();
     private final TimeLeft loading = new TimeLeft();
     private final CatchUpWatch catchUps = new CatchUpWatch();
@@ -34,6 +37,7 @@ public final class ConditionWatch {
     private final DiskWatch disks = new DiskWatch();
     private volatile Optional<ObservedParty> observed = Optional.empty();
     private volatile PartyCondition latest = PartyCondition.getDefaultInstance();
+    private long polls;
 
     /**
      * Creates a watch.
@@ -41,7 +45,12 @@ public final class ConditionWatch {
      * @param party returns the current state of the party; fails with UNAVAILABLE while nothing is known
      * @param space measures this coordinator's disk, and what a view serves
      */
-    public ConditionWatch(Supplier<ObservedParty> party, Function<ClusterView, DiskSpace> space, InstantSource clock) {
+    public ConditionWatch(
+            Supplier<ObservedParty> party,
+            Function<ClusterView, DiskSpace> space,
+            MemberWatch memberWatch,
+            InstantSource clock) {
+        this.memberWatch = memberWatch;
         this.space = space;
         this.party = party;
         this.clock = clock;
@@ -50,9 +59,12 @@ public final class ConditionWatch {
     /** Checks the party and returns its condition; fails with UNAVAILABLE while nothing is known. */
     public synchronized PartyCondition check() {
         ObservedParty now = party.get();
-        List<Problem> problems = ProblemChecks.problems(now);
         Instant time = clock.instant();
+        Members members = memberWatch.update(now, time, polls);
+        Diagnosis diagnosis = new Diagnosis(now, members);
+        List<Problem> problems = diagnosis.problems(cuts.update(diagnosis.cuts(), polls));
         PartyCondition.Builder checked = PartyCondition.newBuilder()
+                .addAllSilentHosts(members.silentHosts())
                 .setProbes(ProbeChecks.coverage(now))
                 .setRecovery(now.maintenance().recovery())
                 .setFollowsNoChain(!now.maintenance().fallbacks().followsChain());
@@ -61,11 +73,15 @@ public final class ConditionWatch {
         GenerationPair used =
                 now.used().orElse(new GenerationPair(now.view().getServing(), ServedGeneration.getDefaultInstance()));
         FoldsCheck.warning(used.own(), used.theirs()).ifPresent(checked::addWarnings);
-        PartyCondition condition = checked.setState(ProblemChecks.state(problems))
-                .addAllProblems(history.date(problems, time).stream()
+        checked.setState(ProblemChecks.state(problems));
+        if (LookupVerdict.isYes(checked.build()) && ShardCheck.awaitsFirstPoll(now)) {
+            checked.setState(PartyCondition.State.UNKNOWN);
+        }
+        PartyCondition condition = checked.addAllProblems(history.date(problems, time).stream()
                         .map(problem -> HealingAdvice.addedTo(problem, now, time))
                         .toList())
                 .addAllWarnings(now.maintenance().warnings())
+                .addAllWarnings(members.list().getWarningsList())
                 .addAllWarnings(now.probes().warnings())
                 .addAllWarnings(
                         windows.update(now.statuses(), now.view().getServing().getGeneration()))
@@ -96,7 +112,8 @@ public final class ConditionWatch {
     }
 
     /** Checks the party, unless nothing is known of it yet. */
-    public void poll() {
+    public synchronized void poll() {
+        polls++;
         try {
             check();
         } catch (MorphogenException e) {

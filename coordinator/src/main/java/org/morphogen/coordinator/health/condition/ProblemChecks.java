@@ -1,5 +1,7 @@
 package org.morphogen.coordinator.health.condition;
 
+import com.google.common.collect.Streams;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -9,6 +11,7 @@ import java.util.stream.Stream;
 import org.morphogen.coordinator.cluster.membership.NodeObservation;
 import org.morphogen.coordinator.following.epoch.StallReason;
 import org.morphogen.coordinator.upkeep.recovery.RecoverFrom;
+import org.morphogen.failure.FailureReason;
 import org.morphogen.protocol.v1.GenerationStatus;
 import org.morphogen.protocol.v1.NodeStatus;
 import org.morphogen.protocol.v1.PartyCondition;
@@ -21,14 +24,17 @@ import org.morphogen.protocol.v1.RenewalStatus;
  * {@link #CHECKS}, and an entry in docs/operating/troubleshooting.md. Stateless.
  */
 final class ProblemChecks {
-    /** All checks, for the gravest problems first: operators read the problems in this order. */
-    private static final List<Function<ObservedParty, Stream<Problem>>> CHECKS = List.of(
+    /** The checks for an outage, for the gravest problems first: operators read the problems in this order. */
+    private static final List<Function<ObservedParty, Stream<Problem>>> OUTAGES = List.of(
             party -> party.maintenance().obstacles().stream(),
             ProblemChecks::generation,
             party -> ShardCheck.problems(party, Kind.SHARD_DOWN),
             ProbeChecks::access,
             party -> new OtherPartyCheck(party).problem().stream(),
-            party -> new OtherPartyCheck(party).oldBlock().stream(),
+            party -> new OtherPartyCheck(party).oldBlock().stream());
+
+    /** All other checks, in the same order. */
+    private static final List<Function<ObservedParty, Stream<Problem>>> CHECKS = List.of(
             ProbeChecks::ports,
             ProblemChecks::zooKeeper,
             LinkCheck::problems,
@@ -38,6 +44,7 @@ final class ProblemChecks {
             ProbeChecks::seals,
             ProblemChecks::leader,
             ProblemChecks::head,
+            ProblemChecks::silentExecutionClient,
             ProblemChecks::lag,
             ProblemChecks::overflow,
             TableFillingCheck::problems,
@@ -58,17 +65,23 @@ final class ProblemChecks {
     static final long MAX_BLOCKS_BEHIND = 5;
 
     /** Problems that make wallets' lookups fail. */
-    private static final Set<Kind> FATAL = Set.of(
+    static final Set<Kind> FATAL = Set.of(
             Kind.SHARD_DOWN, Kind.NO_COMMON_BLOCK, Kind.OTHER_PARTY_AWAY, Kind.NO_CLIENT_ACCESS, Kind.BLOCK_TOO_OLD);
 
-    private static final String RESTARTS =
+    static final String RESTARTS =
             "The party restarts a server that exits or hangs. If this persists, its output says why.";
+
+    /** More than a slot, so that another coordinator's execution client would have moved the head. */
+    private static final Duration MAX_WITHOUT_BLOCK = Duration.ofSeconds(20);
 
     private ProblemChecks() {}
 
     /** Returns all problems; {@link ProblemHistory} adds their start times. */
-    static List<Problem> problems(ObservedParty party) {
-        return CHECKS.stream().flatMap(check -> check.apply(party)).toList();
+    static Stream<Problem> problems(ObservedParty party, Members members) {
+        return Streams.concat(
+                OUTAGES.stream().flatMap(check -> check.apply(party)),
+                members.problems(party),
+                CHECKS.stream().flatMap(check -> check.apply(party)));
     }
 
     /** Returns the state of a party that has these problems. */
@@ -205,6 +218,28 @@ final class ProblemChecks {
                         .build());
     }
 
+    /** The leader itself waits a minute for a trace, so it notices late that its execution client has frozen during one. */
+    private static Stream<Problem> silentExecutionClient(ObservedParty party) {
+        long headSince = party.view().getServing().getHeadSince();
+        boolean isSilent = party.blockAge().age().isPresent()
+                && party.newestBlock().isEmpty()
+                && party.leader().isPresent()
+                && party.stalled().isEmpty()
+                && party.blockAge().now().getEpochSecond() - headSince > MAX_WITHOUT_BLOCK.toSeconds();
+        return isSilent
+                ? Stream.of(problem(
+                                Kind.HEAD_STALLED,
+                                "",
+                                "This party's head is block %d, and no execution client answers coordinator %s."
+                                        .formatted(party.headBlock(), party.coordinatorId()),
+                                "Check that the execution client is running, and does not hang.")
+                        .toBuilder()
+                        .setCode(StallReason.NO_BLOCKS.code())
+                        .setSince(headSince)
+                        .build())
+                : Stream.empty();
+    }
+
     private static String stallAdvice(ObservedParty party) {
         StallReason reason = party.stall().reason();
         if (reason == StallReason.ROWS_LOST) {
@@ -309,6 +344,12 @@ final class ProblemChecks {
                 .flatMap(node -> party.admission().obstacle(node).stream());
     }
 
+    /** A node cannot know that its party replaces a lost snapshot by itself. */
+    private static String withoutSnapshotAdvice(String problem) {
+        return problem.replace(" " + FailureReason.SNAPSHOT_INVALID.advice(), "")
+                .replace(" " + FailureReason.SNAPSHOT_UNKNOWN.advice(), "");
+    }
+
     private static Stream<Problem> failing(ObservedParty party, NodeObservation node) {
         String id = node.registration().nodeId();
         if (node.isUnreachable()) {
@@ -330,6 +371,7 @@ final class ProblemChecks {
                                         .map(GenerationStatus::getProblem)
                                         .filter(problem -> !problem.isEmpty())
                                         .findFirst()
+                                        .map(problem -> party.recoversRows() ? withoutSnapshotAdvice(problem) : problem)
                                         .orElse("Its log has the details."),
                         party.stall().reason() == StallReason.ROWS_LOST
                                 ? "See SHARD_DOWN."

@@ -46,6 +46,33 @@ final class ShardCheck {
                         .flatMap(replica -> check.flaw(replica).stream().map(flaw -> check.silent(replica, flaw))));
     }
 
+    /** Returns the nodes that do not answer for the shard of a problem; none if its subject is no shard. */
+    static List<String> silentNodes(ObservedParty party, Problem problem) {
+        return party.view().getServing().getShardsList().stream()
+                .map(shard -> new ShardCheck(party, shard))
+                .filter(check -> check.name().equals(problem.getSubject()))
+                .flatMap(check -> check.shard.getReplicasList().stream()
+                        .filter(replica -> check.flaw(replica).isPresent()))
+                .map(Replica::getNodeId)
+                .toList();
+    }
+
+    /** Whether all that speaks for some shard is the view, which may be from before a restart of its nodes. */
+    static boolean awaitsFirstPoll(ObservedParty party) {
+        return party.view().getServing().getShardsList().stream()
+                .map(shard -> new ShardCheck(party, shard))
+                .anyMatch(check -> check.ready() > 0
+                        && check.shard.getReplicasList().stream()
+                                .filter(replica -> check.flaw(replica).isEmpty())
+                                .flatMap(replica ->
+                                        Stream.ofNullable(party.nodes().get(replica.getNodeId())))
+                                .noneMatch(NodeObservation::polled));
+    }
+
+    private String name() {
+        return "shard " + shard.getId();
+    }
+
     private SilentReplica silent(Replica replica, String flaw) {
         return SilentReplica.newBuilder()
                 .setShard(shard.getId())
@@ -78,7 +105,7 @@ final class ShardCheck {
     }
 
     private Optional<Problem> problem() {
-        String name = "shard " + shard.getId();
+        String name = name();
         long ready = ready();
         if (ready == 0) {
             return Optional.of(ProblemChecks.problem(

@@ -85,7 +85,8 @@ class ConditionWatchTest {
     private Optional<ClusterView> lastView = Optional.empty();
     private List<Shard> furtherShards = List.of();
     private ObservedParty party = party(true, "", 100);
-    private final ConditionWatch watch = new ConditionWatch(() -> party, _ -> space, () -> now);
+    private final ConditionWatch watch =
+            new ConditionWatch(() -> party, _ -> space, new MemberWatch(Optional::empty, false), () -> now);
 
     @Test
     void aFewBlocksAreAlwaysUnderWay() {
@@ -384,6 +385,7 @@ class ConditionWatchTest {
 
         links = Map.of("c2", new CoordinatorLinks(Set.of("n1"), Set.of(), true));
         party = party(true, "", 100);
+        LongStream.rangeClosed(0, Streaks.POLLS).forEach(_ -> watch.poll());
         assertThat(watch.check().getProblemsList())
                 .extracting(Problem::getKind, Problem::getSubject)
                 .containsExactly(tuple(Kind.LINK_CUT, "c1"));

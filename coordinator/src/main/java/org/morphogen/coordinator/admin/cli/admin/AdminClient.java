@@ -1,9 +1,11 @@
 package org.morphogen.coordinator.admin.cli.admin;
 
+import com.google.common.collect.Maps;
 import io.grpc.ManagedChannel;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -11,6 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.morphogen.failure.FactNames;
@@ -32,6 +35,9 @@ import org.morphogen.transport.TlsSettings;
  */
 public final class AdminClient {
     private static final Duration PAUSE_BETWEEN_ROUNDS = Duration.ofMillis(500);
+
+    /** How long a coordinator may take once another one has said that it is silent. */
+    private static final Duration LAST_CHANCE = Duration.ofMillis(500);
 
     /** How long a publication goes on without a leader before it fails. */
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(30);
@@ -76,23 +82,47 @@ public final class AdminClient {
      * may take as long as the whole command may take.
      */
     <T> List<Answer<T>> askAll(Function<AdminServiceBlockingStub, T> question) {
-        return askAll(coordinators.size() == 1 ? Long.MAX_VALUE : Limits.UNARY_DEADLINE.toNanos(), question);
+        return askAll(question, (_, _) -> false);
+    }
+
+    /** Like {@link #askAll}, but hardly waits for a coordinator that another's answer knows to be silent, and leaves out its failure. */
+    <T> List<Answer<T>> askAll(Function<AdminServiceBlockingStub, T> question, BiPredicate<T, Endpoint> isSilent) {
+        return askAll(coordinators.size() == 1 ? Long.MAX_VALUE : Limits.UNARY_DEADLINE.toNanos(), question, isSilent);
     }
 
     /** Like {@link #askAll}, but lets each coordinator take as long for the answer as the whole command may take. */
     <T> List<Answer<T>> askAllUntilTimeout(Function<AdminServiceBlockingStub, T> question) {
-        return askAll(Long.MAX_VALUE, question);
+        return askAll(Long.MAX_VALUE, question, (_, _) -> false);
     }
 
-    private <T> List<Answer<T>> askAll(long timeoutNanos, Function<AdminServiceBlockingStub, T> question) {
-        try (ExecutorService calls = Executors.newVirtualThreadPerTaskExecutor()) {
-            return coordinators.stream()
-                    .map(coordinator ->
-                            CompletableFuture.supplyAsync(() -> answer(coordinator, timeoutNanos, question), calls))
-                    .toList()
-                    .stream()
-                    .map(CompletableFuture::join)
+    private <T> List<Answer<T>> askAll(
+            long timeoutNanos, Function<AdminServiceBlockingStub, T> question, BiPredicate<T, Endpoint> isSilent) {
+        ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+        try {
+            Map<Endpoint, CompletableFuture<Answer<T>>> calls = Maps.toMap(
+                    coordinators,
+                    coordinator ->
+                            CompletableFuture.supplyAsync(() -> answer(coordinator, timeoutNanos, question), threads));
+            for (CompletableFuture<Answer<T>> call : calls.values()) {
+                var _ = call.thenAccept(answer -> calls.forEach((other, itsCall) -> {
+                    if (answer.value().filter(one -> isSilent.test(one, other)).isPresent()) {
+                        var _ = itsCall.completeOnTimeout(
+                                new Answer<>(other, Optional.empty(), Optional.empty()),
+                                LAST_CHANCE.toMillis(),
+                                TimeUnit.MILLISECONDS);
+                    }
+                }));
+            }
+            List<Answer<T>> answers =
+                    calls.values().stream().map(CompletableFuture::join).toList();
+            return answers.stream()
+                    .filter(answer -> answer.value().isPresent()
+                            || answers.stream()
+                                    .flatMap(other -> other.value().stream())
+                                    .noneMatch(one -> isSilent.test(one, answer.coordinator())))
                     .toList();
+        } finally {
+            threads.shutdownNow();
         }
     }
 

@@ -24,6 +24,10 @@ final class PartyStatusMerger {
     private static final List<Kind> OWN =
             List.of(Kind.ZOOKEEPER_AWAY, Kind.RENEWAL_FAILED, Kind.BACKUP_FAILED, Kind.ROWS_DIFFER, Kind.CANNOT_HEAL);
 
+    /** What the others see of a machine whose ZooKeeper hangs. */
+    private static final Set<Kind> WITHOUT_ZOOKEEPER =
+            Set.of(Kind.NODE_MISSING, Kind.COORDINATOR_UNREACHABLE, Kind.REPLICAS_MISSING);
+
     private PartyStatusMerger() {}
 
     /** Returns the party's status. If no coordinator has answered, throws the failure of the last one. */
@@ -43,6 +47,7 @@ final class PartyStatusMerger {
         others.removeIf(problem -> problem.getKind() == Kind.ROWS_DIFFER
                 && problem.getSubject().isEmpty()
                 && !problems(main, Kind.ROWS_DIFFER).isEmpty());
+        others.replaceAll(problem -> beside(main, problem));
         answers.forEach(answer -> answer.failure()
                 .ifPresent(failure -> others.add(silent(answer.coordinator().toString(), failure))));
         PartyCondition condition = others.isEmpty() ? main.getCondition() : with(others, main);
@@ -67,8 +72,31 @@ final class PartyStatusMerger {
                 .anyMatch(problem -> problem.getSubject().equals(status.getCoordinatorId()));
     }
 
+    /** A coordinator that is cut off blames the machines of the others. */
+    private static Problem beside(PartyStatus main, Problem problem) {
+        boolean follows = problem.getKind() == Kind.ZOOKEEPER_AWAY
+                && problems(main, Kind.MACHINE_AWAY).stream()
+                        .anyMatch(away -> away.getMachine().equals(problem.getMachine())
+                                || problems(main, Kind.ZOOKEEPER_AWAY).stream()
+                                        .anyMatch(own -> own.getCausedBy() == Kind.MACHINE_AWAY));
+        return problem.toBuilder()
+                .setCausedBy(follows ? Kind.MACHINE_AWAY : Kind.UNSPECIFIED)
+                .build();
+    }
+
     private static PartyCondition with(List<Problem> others, PartyStatus main) {
-        PartyCondition.Builder condition = main.getCondition().toBuilder().addAllProblems(others);
+        PartyCondition.Builder condition = main.getCondition().toBuilder();
+        for (Problem.Builder problem : condition.getProblemsBuilderList()) {
+            if (WITHOUT_ZOOKEEPER.contains(problem.getKind())
+                    && !problem.getMachine().isEmpty()
+                    && others.stream()
+                            .anyMatch(other -> other.getKind() == Kind.ZOOKEEPER_AWAY
+                                    && other.getCausedByValue() == 0
+                                    && other.getMachine().equals(problem.getMachine()))) {
+                problem.setCausedBy(Kind.ZOOKEEPER_AWAY);
+            }
+        }
+        condition.addAllProblems(others);
         return condition.getState() == State.SERVING
                 ? condition.setState(State.DEGRADED).build()
                 : condition.build();

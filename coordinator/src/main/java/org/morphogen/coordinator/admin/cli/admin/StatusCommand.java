@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
             "5:not known: no coordinator that was named could tell"
         },
         footer =
-                "JSON: party, state, problems[kind, subject, since, description, advice, code],"
+                "JSON: party, state, problems[kind, subject, since, description, advice, code, machine, causedBy],"
                         + " warnings[kind, subject, description, advice], coordinator, leader,"
                         + " leaderEndpoint, term, viewVersion, generation, snapshotDigest, blockNumber, blockHash, stateRoot,"
                         + " epoch, oldestEpoch,"
@@ -37,18 +37,23 @@ import picocli.CommandLine.Option;
                         + " catchingUp[generation, blockNumber, targetBlock, percent, minutesLeft, description],"
                         + " recovering (empty unless a snapshot is fetched after a loss), names, webNames, engines, damagedChunks and parityRepairs (both by node).")
 final class StatusCommand implements Callable<Integer> {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     @Mixin
     private AdminCall admin = new AdminCall();
 
-    @Option(names = "--verbose", description = "Also show the view, generations, epochs, hashes and all shards.")
+    @Option(
+            names = "--verbose",
+            description =
+                    "Also show the problems that follow from others, the view, generations, epochs, hashes and all shards.")
     private boolean verbose;
 
     @Override
     public Integer call() {
-        AdminReports.Status status = AdminReports.Status.of(PartyStatusMerger.of(
-                admin.client(TIMEOUT).askAll(stub -> stub.status(StatusRequest.getDefaultInstance()))));
+        AdminReports.Status status = AdminReports.Status.of(PartyStatusMerger.of(admin.client(TIMEOUT)
+                .askAll(
+                        stub -> stub.status(StatusRequest.getDefaultInstance()),
+                        (one, other) -> one.getCondition().getSilentHostsList().contains(other.host()))));
         admin.output().print(status, report -> StatusText.of(report, verbose));
         return switch (status.state()) {
             case SERVING -> ExitCode.OK;

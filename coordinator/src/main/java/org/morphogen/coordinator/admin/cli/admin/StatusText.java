@@ -27,7 +27,9 @@ final class StatusText {
         line("lookups", status.lookups());
         line("party", Integer.toString(status.party()));
         line("state", status.state().name());
-        status.problems().forEach(problem -> lines.add(problem.text()));
+        status.problems().stream()
+                .filter(problem -> verbose || problem.causedBy().isEmpty())
+                .forEach(problem -> lines.add(problem.text()));
         status.warnings().forEach(warning -> lines.add(warning.text()));
         String leader = status.leader().isEmpty() ? "none known" : status.leader() + " at " + status.leaderEndpoint();
         line("leader", verbose ? leader + " (term " + status.term() + ")" : leader);

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -111,6 +112,26 @@ class AdminClientTest {
 
         client(endpoint()).askAll(stub -> stub.nodes(NodesRequest.getDefaultInstance()));
         assertThat(timesForAnswers.getLast()).isGreaterThan(Limits.UNARY_DEADLINE);
+    }
+
+    /** The silent one's call would never end by itself. */
+    @Test
+    void aCoordinatorThatIsKnownToBeSilentIsNotAwaited() {
+        Endpoint silent = new Endpoint("localhost", server.getPort());
+
+        List<AdminClient.Answer<String>> answers = client(silent, endpoint())
+                .askAll(
+                        stub -> {
+                            if (stub.getChannel().authority().equals(silent.toString())) {
+                                while (!Thread.interrupted()) {
+                                    LockSupport.park();
+                                }
+                            }
+                            return silent.host();
+                        },
+                        (answer, other) -> answer.equals(other.host()));
+
+        assertThat(answers).extracting(AdminClient.Answer::coordinator).containsExactly(endpoint());
     }
 
     private PublishProgress publish(Duration silence) {

@@ -265,7 +265,7 @@ class AdminCommandTest {
         assertThat(admin("status", "--output", "json")).isEqualTo(3);
         assertThat(json(out).get("state").asText()).isEqualTo("DEGRADED");
         assertThat(names(json(out).get("problems").get(0).toString()))
-                .containsExactly("kind", "subject", "since", "description", "advice", "code");
+                .containsExactly("kind", "subject", "since", "description", "advice", "code", "machine", "causedBy");
         assertThat(names(json(out).get("staged").get(0).toString()))
                 .containsExactly(
                         "generation",

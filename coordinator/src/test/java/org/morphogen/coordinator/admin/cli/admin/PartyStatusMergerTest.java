@@ -75,6 +75,20 @@ class PartyStatusMergerTest {
         assertThatThrownBy(() -> PartyStatusMerger.of(List.of(silent()))).hasMessageContaining("No answer.");
     }
 
+    @Test
+    void aZooKeeperThatHangsIsTheOneProblemOfItsMachine() {
+        Problem own = AWAY.toBuilder().setMachine("a.example").build();
+        Problem seen = own.toBuilder().setKind(Kind.NODE_MISSING).build();
+
+        PartyStatus both = PartyStatusMerger.of(
+                List.of(answered(status("c1", State.DEGRADED, own)), answered(status("c2", State.DEGRADED, seen))));
+
+        assertThat(StatusText.of(AdminReports.Status.of(both), false))
+                .containsOnlyOnce("problem ")
+                .contains("ZOOKEEPER_AWAY");
+        assertThat(StatusText.of(AdminReports.Status.of(both), true)).contains("NODE_MISSING");
+    }
+
     private static PartyStatus status(String coordinator, State state, Problem... problems) {
         return PartyStatus.newBuilder()
                 .setCoordinatorId(coordinator)
