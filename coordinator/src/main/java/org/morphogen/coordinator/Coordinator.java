@@ -44,6 +44,7 @@ import org.morphogen.coordinator.generation.view.CodeLimit;
 import org.morphogen.coordinator.generation.view.ServedView;
 import org.morphogen.coordinator.health.condition.ConditionWatch;
 import org.morphogen.coordinator.health.condition.DiskSpace;
+import org.morphogen.coordinator.health.condition.MemberWatch;
 import org.morphogen.coordinator.health.condition.NewestBlockWatch;
 import org.morphogen.coordinator.health.condition.PartyMetrics;
 import org.morphogen.coordinator.health.condition.RecentBlocks;
@@ -256,11 +257,12 @@ public final class Coordinator implements AutoCloseable {
                 clients::blockAge);
     }
 
-    private static PartyReport report(
+    private PartyReport report(
             PartyStateReader state, Maintenance maintenance, CoordinatorSettings settings, SnapshotLibrary library) {
         ConditionWatch condition = new ConditionWatch(
                 () -> state.observe(maintenance.state()),
                 view -> DiskSpace.of(settings.snapshots(), library, view),
+                new MemberWatch(machines::list, cluster.view().known().isEmpty()),
                 InstantSource.system());
         return new PartyReport(state, condition, maintenance::state);
     }

@@ -84,7 +84,8 @@ final class AdminOptions {
             scope = ScopeType.INHERIT,
             names = "--timeout",
             paramLabel = "SECONDS",
-            description = "Longest wait for the whole command. Default: 30, for publish and remove 86400.")
+            description =
+                    "Longest wait for the whole command. Default: 30, for status 20, for publish and remove 86400.")
     private @Nullable Integer timeoutSeconds;
 
     /** Returns the output to which a command prints its result, in the format that the user has requested. */

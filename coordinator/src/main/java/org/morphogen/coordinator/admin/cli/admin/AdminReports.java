@@ -142,10 +142,18 @@ final class AdminReports {
 
     /**
      * A problem of the party, in {@link Status}. {@code since} is the time at which it began, in UTC in ISO 8601
-     * format, or empty. {@code code} is the reason of HEAD_STALLED.
+     * format, or empty. {@code code} is the reason of HEAD_STALLED. {@code causedBy} is the kind of the problem that this one
+     * follows from, or empty.
      */
     record ProblemLine(
-            Problem.Kind kind, String subject, String since, String description, String advice, String code) {
+            Problem.Kind kind,
+            String subject,
+            String since,
+            String description,
+            String advice,
+            String code,
+            String machine,
+            String causedBy) {
         static ProblemLine of(Problem problem) {
             return new ProblemLine(
                     problem.getKind(),
@@ -155,7 +163,9 @@ final class AdminReports {
                             : Instant.ofEpochSecond(problem.getSince()).toString(),
                     problem.getDescription(),
                     problem.getAdvice(),
-                    problem.getCode());
+                    problem.getCode(),
+                    problem.getMachine(),
+                    problem.getCausedByValue() == 0 ? "" : problem.getCausedBy().name());
         }
 
         /** Returns the problem as lines of text. */
