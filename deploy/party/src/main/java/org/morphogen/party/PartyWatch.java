@@ -6,12 +6,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.morphogen.coordinator.CoordinatorSettings;
 import org.morphogen.coordinator.admin.cli.admin.AdminClient;
 import org.morphogen.failure.FactNames;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.party.member.CoordinatorPoll;
 import org.morphogen.party.notify.PartyHealth;
+import org.morphogen.party.servers.PartySettings;
 import org.morphogen.party.settings.PartyFolder;
 import org.morphogen.party.setup.FirstGeneration;
 import org.morphogen.party.status.PartyProgress;
@@ -25,7 +27,9 @@ import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.RenewalStatus;
 import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.runtime.disk.DurableFile;
+import org.morphogen.settings.SettingsFile;
 import org.morphogen.transport.Backoff;
+import org.morphogen.transport.Endpoint;
 
 /** Follows the status of a running party, and takes the steps that it calls for. For one thread. */
 final class PartyWatch {
@@ -41,6 +45,7 @@ final class PartyWatch {
     private boolean published;
     private boolean answered;
     private boolean diskFull;
+    private boolean hasNamedPage;
 
     private int tidyings;
     private long nextTidyNanos = System.nanoTime();
@@ -71,6 +76,10 @@ final class PartyWatch {
         }
         PartyStatus status = answer.status().get();
         answered = true;
+        if (!hasNamedPage && isOwn.test(status)) {
+            hasNamedPage = true;
+            namePage();
+        }
         if (published) {
             tidy(status, admin);
         } else {
@@ -85,6 +94,17 @@ final class PartyWatch {
 
     boolean hasPublished() {
         return published;
+    }
+
+    private void namePage() {
+        try {
+            SettingsFile.load(PartySettings.file(folder.run(), PartySettings.COORDINATOR), CoordinatorSettings.class)
+                    .httpListen()
+                    .map(at -> at.isWildcard() ? new Endpoint("127.0.0.1", at.port()) : at)
+                    .ifPresent(at -> progress.say("The status page is at http://" + at + "/"));
+        } catch (MorphogenException _) {
+            // With --ingress-only, the coordinator's settings are the operator's own.
+        }
     }
 
     private void reportDisk() {

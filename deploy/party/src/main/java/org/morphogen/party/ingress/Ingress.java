@@ -67,7 +67,7 @@ public final class Ingress implements AutoCloseable {
      * Opens the port; fails with SETTINGS_INVALID if it cannot. Coordinator and node need not run yet. The functions
      * are called in network threads, as often as strangers ask, and so must return at once.
      *
-     * @param frontPageHtml the page at {@code /}; browsers allow it inline styles, but no scripts and no other files
+     * @param frontPageHtml the page at {@code /}; browsers allow it inline styles and {@code LivePage.SCRIPT}, but no other files
      * @param ready whether lookups work, for {@code /readyz}
      * @param challengeForName the certificate of the pending challenge for a domain name in lower case
      */

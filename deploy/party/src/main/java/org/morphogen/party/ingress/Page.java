@@ -1,15 +1,22 @@
 package org.morphogen.party.ingress;
 
+import com.google.common.hash.Hashing;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.Map;
+import org.morphogen.coordinator.admin.LivePage;
 
 /** An answer of the ingress itself. */
 record Page(HttpResponseStatus status, String mediaType, String text) {
-    private static final String POLICY =
-            "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+    private static final String POLICY = "default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-"
+            + Base64.getEncoder()
+                    .encodeToString(Hashing.sha256()
+                            .hashString(LivePage.SCRIPT, StandardCharsets.UTF_8)
+                            .asBytes())
+            + "'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
     static Page text(HttpResponseStatus status, String sentence) {
         return new Page(status, "text/plain", sentence + "\n");

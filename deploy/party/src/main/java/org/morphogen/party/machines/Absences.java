@@ -5,11 +5,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.morphogen.party.notify.PartyHealth;
+import org.morphogen.protocol.v1.MachineInfo;
+import org.morphogen.protocol.v1.MachineList;
 import org.morphogen.protocol.v1.Problem;
 import org.morphogen.runtime.lifecycle.MonotonicClock;
 
@@ -41,19 +41,22 @@ final class Absences {
         this.awayNanos = hasOthers ? OptionalLong.of(clock.nanos()) : OptionalLong.empty();
     }
 
-    /** Returns the party's health while the machines of these nodes are away. */
-    PartyHealth apply(PartyHealth health, List<String> away) {
-        SortedSet<String> reasons = new TreeSet<>(health.reasons());
+    /** Returns the party's health, of which the coordinator may know less than this list. */
+    PartyHealth apply(PartyHealth health, MachineList machines) {
+        List<MachineInfo> away = machines.getMachinesList().stream()
+                .filter(machine -> machines.getNodeIdsList().contains(machine.getNodeId()))
+                .filter(machine -> machine.getState() == MachineInfo.State.AWAY)
+                .toList();
         if (!away.isEmpty()) {
             awayNanos = OptionalLong.of(clock.nanos());
-        } else if (!health.isDown() && Collections.disjoint(reasons, CONSEQUENCES)) {
+        } else if (!health.isDown() && Collections.disjoint(health.reasons(), CONSEQUENCES)) {
             awayNanos = OptionalLong.empty();
         }
-        if (!health.isDown() && awayNanos.isPresent() && clock.nanos() - awayNanos.getAsLong() < MAX_RETURN.toNanos()) {
-            reasons.removeAll(CONSEQUENCES);
+        boolean isReturning = awayNanos.isPresent() && clock.nanos() - awayNanos.getAsLong() < MAX_RETURN.toNanos();
+        PartyHealth known = isReturning && !health.isDown() ? health.without(CONSEQUENCES) : health;
+        for (MachineInfo machine : away) {
+            known = known.withAway(machine);
         }
-        // Each reason is sent once a day, and the next machine's failure is news.
-        away.forEach(node -> reasons.add(PartyHealth.Code.MACHINE_AWAY + ":" + node));
-        return new PartyHealth(health.isDown(), reasons);
+        return known;
     }
 }

@@ -188,7 +188,7 @@ public final class Notifier {
                         party,
                         health.reasons(),
                         name + (stuck ? " is down, and cannot recover at present: " : " is down: ")
-                                + String.join(", ", health.reasons()) + "." + details));
+                                + health.text(health.reasons()) + "." + details));
             }
         } else if (sent.down()) {
             post(new Message(RECOVERED, party, List.of(), name + " is serving again."));
@@ -197,7 +197,7 @@ public final class Notifier {
                     WARNING,
                     party,
                     lasting,
-                    name + " is serving, but needs attention: " + String.join(", ", lasting) + "." + details));
+                    name + " is serving, but needs attention: " + health.text(lasting) + "." + details));
         }
     }
 
@@ -221,7 +221,8 @@ public final class Notifier {
         Map<String, Long> at = new HashMap<>(sent.at());
         at.put(message.event(), now());
         message.reasons().forEach(reason -> at.put(reason, now()));
-        sent = new Sent(message.event().equals(NOTICE) ? sent.down() : message.event().equals(DOWN), at, sent.notices());
+        sent = new Sent(
+                message.event().equals(NOTICE) ? sent.down() : message.event().equals(DOWN), at, sent.notices());
         var _ = store();
     }
 

@@ -1,12 +1,11 @@
 package org.morphogen.party.status;
 
 import com.google.common.collect.EvictingQueue;
-import com.google.common.html.HtmlEscapers;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 import java.util.Queue;
-import java.util.stream.Stream;
 import org.morphogen.party.notify.PartyHealth;
 import org.morphogen.party.settings.PartyOptions;
 import org.morphogen.transport.PartyName;
@@ -78,38 +77,29 @@ public final class PartyProgress {
         chain = id;
     }
 
+    /** Whether the party has several machines. */
+    boolean hasMembers() {
+        return name.contains(",");
+    }
+
     String gatewayCommand() {
-        return "morphogen gateway " + name + " "
-                + options.other().map(PartyName::toString).orElse("OTHER_PARTY")
-                + (chain.isEmpty() ? " --max-age 0" : " --relay URL");
+        return page().gatewayCommand();
     }
 
     public String frontPage() {
-        return """
-            <!doctype html>
-            <html lang="en">
-            <meta charset="utf-8">
-            <meta name="viewport" content="width=device-width, initial-scale=1">
-            <title>Morphogen party %1$s</title>
-            <style>
-            body { font: 1rem/1.5 system-ui, sans-serif; max-width: 44rem; margin: 3rem auto; padding: 0 1rem }
-            th { text-align: left; padding-right: 2rem }
-            pre { background: #f0f2f5; padding: 1rem; overflow-x: auto }
-            </style>
-            <h1>%1$s</h1>
-            <p>This is one of two Morphogen parties. A wallet reads Ethereum from both, and unless they collude, neither
-            learns what it reads.
-            <table><tr><th>Chain<td>%2$s<tr><th>State<td>%3$s</table>
-            <h2>Use it</h2>
-            <p>Install <code>morphogen</code> from a release of the Morphogen project, not from either operator, and run:
-            <pre>%4$s</pre>
-            <p>Then give your wallet the RPC URL that the gateway prints. The relay is any RPC endpoint of this chain;
-            transactions are sent through it.
-            <p><strong>Verify elsewhere that the two names belong to different operators.</strong> This page cannot prove
-            it: whoever runs both can see what you read.
-            """.formatted(
-                        Stream.of(options.name().toString(), chain.isEmpty() ? "none" : chain, state, gatewayCommand())
-                                .map(HtmlEscapers.htmlEscaper()::escape)
-                                .toArray());
+        return page().html(Instant.now());
+    }
+
+    private FrontPage page() {
+        return new FrontPage(
+                options.name().toString(),
+                name,
+                options.other().map(PartyName::toString),
+                chain.isEmpty()
+                        ? Optional.of("not known yet")
+                                .filter(_ -> !options.executionClients().isEmpty())
+                        : Optional.of(chain),
+                state,
+                isReady());
     }
 }

@@ -1,7 +1,10 @@
 package org.morphogen.party.status;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
@@ -16,6 +19,7 @@ import org.morphogen.protocol.v1.RenewalStatus;
 import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.protocol.v1.StagedGeneration;
 import org.morphogen.server.cluster.CatchUpText;
+import org.morphogen.server.cluster.LookupVerdict;
 import org.morphogen.server.cluster.RecoveryText;
 
 /** Turns a party's status into a line for each change, and one a minute while something makes progress. For one thread. */
@@ -24,6 +28,9 @@ public final class StatusReporter {
 
     /** A node that loads its rows after a start looks like a lost one, and the advice for that would do harm. */
     private static final Duration MAX_LOADING = Duration.ofMinutes(30);
+
+    /** A member that fails shows as one problem after another, until the others know that it is away. */
+    private static final Duration SETTLING = Duration.ofSeconds(15);
 
     private static final Set<Problem.Kind> STARTING =
             Set.of(Problem.Kind.SHARD_DOWN, Problem.Kind.NO_LEADER, Problem.Kind.ZOOKEEPER_AWAY);
@@ -34,6 +41,7 @@ public final class StatusReporter {
     private final PartyProgress out;
     private final LongSupplier nanos;
     private final long startNanos;
+    private final Map<String, Long> sinceNanos = new HashMap<>();
     private boolean loading = true;
     private Set<String> reported = Set.of();
 
@@ -46,16 +54,24 @@ public final class StatusReporter {
     /** While the disk is full, the problems that follow from that would drown it. */
     public void report(PartyStatus status, boolean paired, boolean diskFull) {
         PartyCondition condition = status.getCondition();
+        if (condition.getState() == PartyCondition.State.UNKNOWN) {
+            return;
+        }
         loading = loading && nanos.getAsLong() - startNanos < MAX_LOADING.toNanos() && isStarting(status);
         String state = loading ? "Loading the rows." : state(status, paired);
         out.show(state);
-        if (diskFull) {
+        List<Problem> settled = settled(condition);
+        if (diskFull || (condition.getState() == PartyCondition.State.DEGRADED && settled.isEmpty())) {
             return;
         }
         // Texts hold block numbers and ages, so a line is new only if its key is.
         SequencedMap<String, String> lines = new LinkedHashMap<>();
         lines.put(state.replaceAll("\\d", ""), state);
-        condition.getProblemsList().stream()
+        settled.stream()
+                // The supervisor tells of a machine that is away, and knows nothing of what that costs.
+                .filter(problem -> problem.getKind() != Problem.Kind.MACHINE_AWAY
+                        || !LookupVerdict.isYes(condition)
+                        || status.getLeaderId().isEmpty())
                 .filter(problem -> !loading || problem.getKind() == Problem.Kind.NODE_DEGRADED)
                 .filter(problem -> problem.getKind() != Problem.Kind.NO_GENERATION || !status.hasStaged())
                 .forEach(problem -> lines.put(
@@ -97,6 +113,20 @@ public final class StatusReporter {
             }
         });
         reported = lines.keySet();
+    }
+
+    /** Returns the problems that follow from no other, and have lasted long enough to be told. */
+    private List<Problem> settled(PartyCondition condition) {
+        List<Problem> causes = condition.getProblemsList().stream()
+                .filter(problem -> problem.getCausedByValue() == 0)
+                .toList();
+        long now = nanos.getAsLong();
+        sinceNanos.keySet().retainAll(causes.stream().map(StatusReporter::key).toList());
+        return causes.stream()
+                .filter(problem -> now - sinceNanos.computeIfAbsent(key(problem), _ -> now) >= SETTLING.toNanos()
+                        || !out.hasMembers()
+                        || problem.getKind() == Problem.Kind.CANNOT_HEAL)
+                .toList();
     }
 
     /** One obstacle to a recovery follows another, and the operator must hear of each. */

@@ -118,8 +118,28 @@ class NotifierTest {
         other.learn(notifier.sent());
         pass(WELL, 60);
 
-        assertThat(posted).map(json -> json.split("\"")[3]).containsExactly("down", "notice", "notice", "recovered");
+        assertThat(posted)
+                .map(json -> json.split("\"", -1)[3])
+                .containsExactly("down", "notice", "notice", "recovered");
         assertThat(other.sent()).doesNotContain("It has enrolled");
+    }
+
+    @Test
+    void aWrongNodeIsOneMessageThatNamesItsMachine() throws InterruptedException {
+        PartyCondition.Builder condition = PartyCondition.newBuilder().setState(PartyCondition.State.DEGRADED);
+        condition
+                .addProblemsBuilder()
+                .setKind(Problem.Kind.NODE_SHUT_OUT)
+                .setSubject("node-b")
+                .setMachine("b.example");
+        pass(PartyHealth.of(condition.build()), 60);
+        condition.addProblemsBuilder().setKind(Problem.Kind.REPLICAS_MISSING).setCausedBy(Problem.Kind.NODE_SHUT_OUT);
+        pass(PartyHealth.of(condition.build()), 3600);
+
+        assertThat(posted)
+                .singleElement()
+                .asString()
+                .contains("[\"NODE_SHUT_OUT:node-b\"]", "needs attention: NODE_SHUT_OUT:node-b (b.example).");
     }
 
     @Test

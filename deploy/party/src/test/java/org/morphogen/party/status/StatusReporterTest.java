@@ -50,7 +50,10 @@ class StatusReporterTest {
         assertThat(out.toString().lines())
                 .filteredOn(line -> line.contains("catching up"))
                 .hasSize(3);
-        assertThat(progress.frontPage()).contains("DEGRADED").doesNotContain("geth.internal", "<script>");
+        assertThat(progress.frontPage())
+                .contains("DEGRADED", "&lt;script&gt;")
+                .containsOnlyOnce("<script>")
+                .doesNotContain("geth.internal");
     }
 
     @Test
@@ -90,6 +93,21 @@ class StatusReporterTest {
         assertThat(out.toString())
                 .contains("caught up", "until it has joined")
                 .doesNotContain("DOWN", "Tell the operator");
+    }
+
+    @Test
+    void aMembersFailureIsToldOnceItsCauseIsKnown() {
+        progress.name("a.example,b.example");
+        PartyCondition.Builder condition = PartyCondition.newBuilder().setState(PartyCondition.State.DEGRADED);
+        condition.addProblemsBuilder().setKind(Problem.Kind.NODE_UNREACHABLE);
+        report(1, condition);
+        condition.getProblemsBuilder(0).setCausedBy(Problem.Kind.NODE_SHUT_OUT);
+        condition.addProblemsBuilder().setKind(Problem.Kind.NODE_SHUT_OUT);
+        for (int block = 2; block < 10; block++) {
+            report(block, condition);
+        }
+
+        assertThat(out.toString()).hasLineCount(2).contains("DEGRADED", "NODE_SHUT_OUT");
     }
 
     private void report(int block, PartyCondition.Builder condition) {
