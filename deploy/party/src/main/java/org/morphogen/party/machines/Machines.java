@@ -13,8 +13,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -166,11 +164,11 @@ public final class Machines {
         } catch (IOException e) {
             progress.warnOnce("The party cannot access its files: " + e + ".");
         }
-        SortedSet<String> reasons = new TreeSet<>(own.reasons());
-        greetings.values().forEach(one -> reasons.addAll(one.getCodesList()));
         return absences.apply(
-                new PartyHealth(own.isDown(), reasons),
-                away.stream().map(Roster::nodeId).toList());
+                own.with(greetings.values().stream()
+                        .flatMap(one -> one.getCodesList().stream())
+                        .toList()),
+                member.machines());
     }
 
     private void report(List<String> away) throws IOException {

@@ -24,6 +24,9 @@ public final class CoordinatorPoll implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
 
+    /** The front page shows a coordinator that hangs within half a minute. */
+    private static final Duration POLL_TIMEOUT = Duration.ofSeconds(15);
+
     private final Supplier<AdminSettings> admin;
     private final PeriodicTask task;
 
@@ -49,9 +52,9 @@ public final class CoordinatorPoll implements AutoCloseable {
 
     private Answer ask() {
         try {
-            AdminClient client = client();
-            PartyStatus status = client.ask(party -> party.status(StatusRequest.getDefaultInstance()));
-            List<NodeInfo> nodes = client.ask(party -> party.nodes(NodesRequest.getDefaultInstance()))
+            PartyStatus status = client(POLL_TIMEOUT).ask(party -> party.status(StatusRequest.getDefaultInstance()));
+            List<NodeInfo> nodes = client(POLL_TIMEOUT)
+                    .ask(party -> party.nodes(NodesRequest.getDefaultInstance()))
                     .getNodesList();
             return new Answer(Optional.of(status), nodes, "");
         } catch (MorphogenException e) {
@@ -66,8 +69,12 @@ public final class CoordinatorPoll implements AutoCloseable {
 
     /** Returns a client for the calls that an answer leads to. */
     public AdminClient client() {
+        return client(CALL_TIMEOUT);
+    }
+
+    private AdminClient client(Duration timeout) {
         AdminSettings now = admin.get();
-        return new AdminClient(now.coordinators(), now.tls(), CALL_TIMEOUT);
+        return new AdminClient(now.coordinators(), now.tls(), timeout);
     }
 
     @Override
