@@ -22,7 +22,11 @@ final class NodeUrlConverter implements ITypeConverter<URI> {
 
     private static URI parse(String text, String example) {
         try {
-            return new URI(text);
+            URI url = new URI(text);
+            if (!url.isAbsolute()) {
+                throw new URISyntaxException(text, "no scheme");
+            }
+            return url;
         } catch (URISyntaxException _) {
             throw new TypeConversionException("must be a URL such as " + example);
         }

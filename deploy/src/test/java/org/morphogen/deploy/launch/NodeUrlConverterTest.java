@@ -13,5 +13,7 @@ class NodeUrlConverterTest {
         assertThatThrownBy(() -> new CommandLine(new GatewayCommand()).parseArgs(flag, "127.0.0.1:8545/secret"))
                 .hasMessageContainingAll(flag, "must be a URL such as http://127.0.0.1:" + port)
                 .hasMessageNotContaining("secret");
+        assertThatThrownBy(() -> new CommandLine(new GatewayCommand()).parseArgs(flag, "URL"))
+                .hasMessageContainingAll(flag, "must be a URL");
     }
 }
