@@ -58,6 +58,7 @@ class BadMachinesIT {
         public void play(Path folder) throws Exception {
             Selection faults = new Selection(folder);
             faults.party().addThird();
+            faults.play("hangs", Hangs::play);
             faults.play("wrong-node", WrongNode::play);
             faults.play("lying-party", WrongNode::playBesideALyingParty);
             faults.play("rarely-wrong-node", WrongNode::playRarely);

@@ -116,7 +116,7 @@ final class ClusterReaders {
         ClosingStack parts = new ClosingStack(_ -> {});
         AtomicBoolean isClosing = new AtomicBoolean();
         Optional<MorphogenClient> lasting =
-                reader.endsWith("new") ? Optional.empty() : Optional.of(parts.add(MorphogenClient.connect(settings)));
+                reader.endsWith("new") ? Optional.empty() : Optional.of(parts.add(connect(settings)));
         lasting.ifPresent(lastingClients::add);
         parts.add(PeriodicTask.start(reader, MonotonicClock.SYSTEM, PAUSE, () -> {
             try {
@@ -136,6 +136,13 @@ final class ClusterReaders {
         }));
         parts.add(isClosing, flag -> flag.set(true));
         return parts;
+    }
+
+    /** The first connection of a JVM loads many classes, which a busy machine does not do within a call's deadline. */
+    private static MorphogenClient connect(ClientSettings settings) {
+        return await().atMost(Waits.TIMEOUT)
+                .ignoreExceptionsInstanceOf(MorphogenException.class)
+                .until(() -> MorphogenClient.connect(settings), _ -> true);
     }
 
     private PartySettings party(String name) {
