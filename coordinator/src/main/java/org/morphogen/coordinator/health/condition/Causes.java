@@ -1,7 +1,9 @@
 package org.morphogen.coordinator.health.condition;
 
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -31,6 +33,7 @@ final class Causes {
     private final ObservedParty party;
     private final Members members;
     private final List<Problem> problems;
+    private final Map<Problem, List<String>> silentNodes = new HashMap<>();
 
     Causes(ObservedParty party, Members members, List<Problem> problems) {
         this.party = party;
@@ -99,7 +102,7 @@ final class Causes {
     }
 
     private Optional<Problem> ofShard(Problem problem) {
-        List<String> silent = ShardCheck.silentNodes(party, problem);
+        List<String> silent = silentNodes(problem);
         List<Problem> causes = silent.stream()
                 .flatMap(node -> whySilent(node, problem.getKind()).stream())
                 .toList();
@@ -117,7 +120,7 @@ final class Causes {
         return all(problem.getKind())
                 .takeWhile(earlier -> !earlier.equals(problem))
                 .filter(earlier -> {
-                    List<String> its = ShardCheck.silentNodes(party, earlier);
+                    List<String> its = silentNodes(earlier);
                     return its.equals(silent) || !Collections.disjoint(its, silent);
                 })
                 .findFirst();
@@ -130,6 +133,10 @@ final class Causes {
                         problem -> problem.getSubject().equals(node)
                                 && (problem.getKind() != Kind.NODE_DEGRADED || shard != Kind.SHARD_DOWN))
                 .or(() -> first(Kind.LINK_CUT).filter(_ -> LinkCheck.isCutFromLeader(party, node)));
+    }
+
+    private List<String> silentNodes(Problem problem) {
+        return silentNodes.computeIfAbsent(problem, _ -> ShardCheck.silentNodes(party, problem));
     }
 
     private boolean areRowsLost() {

@@ -1,6 +1,8 @@
 package org.morphogen.coordinator.health.condition;
 
+import com.google.common.collect.Maps;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -23,7 +25,7 @@ final class Diagnosis {
     private final ObservedParty party;
     private final Members members;
     private final List<Problem> found;
-    private final Causes causes;
+    private final Map<Problem, Problem> roots;
 
     Diagnosis(ObservedParty party, Members members) {
         this.party = party;
@@ -31,7 +33,7 @@ final class Diagnosis {
         this.found = ProblemChecks.problems(party, members)
                 .filter(problem -> !isOfSuspension(problem))
                 .toList();
-        this.causes = new Causes(party, members, found);
+        this.roots = Maps.toMap(found, new Causes(party, members, found)::rootOf);
     }
 
     /** Returns the subjects of LINK_CUT. */
@@ -47,7 +49,7 @@ final class Diagnosis {
         return found.stream()
                 .filter(problem -> !isOfGrowth(problem))
                 .filter(problem -> {
-                    Problem root = causes.rootOf(problem);
+                    Problem root = rootOf(problem);
                     return root.getKind() != Kind.LINK_CUT
                             || !fatalEffects(root).isEmpty()
                             || effects(root).anyMatch(cut -> lastingCuts.contains(cut.getSubject()));
@@ -70,12 +72,12 @@ final class Diagnosis {
 
     private boolean isOfGrowth(Problem problem) {
         return members.growsFrom() > 0
-                && causes.rootOf(problem).getKind() == Kind.REPLICAS_MISSING
+                && rootOf(problem).getKind() == Kind.REPLICAS_MISSING
                 && ShardCheck.fewestReady(party) >= members.growsFrom();
     }
 
     private Problem described(Problem problem) {
-        Problem root = causes.rootOf(problem);
+        Problem root = rootOf(problem);
         Problem.Builder described = problem.toBuilder();
         machineOf(problem).ifPresent(described::setMachine);
         if (!root.equals(problem)) {
@@ -107,8 +109,12 @@ final class Diagnosis {
                 .collect(Collectors.joining(", "));
     }
 
+    private Problem rootOf(Problem problem) {
+        return roots.getOrDefault(problem, problem);
+    }
+
     /** Includes the cause itself. */
     private Stream<Problem> effects(Problem root) {
-        return found.stream().filter(problem -> causes.rootOf(problem).equals(root));
+        return found.stream().filter(problem -> rootOf(problem).equals(root));
     }
 }
