@@ -33,12 +33,7 @@ record Members(MachineList list, List<MachineInfo> away, List<MachineInfo> witho
 
     /** Whether the operator has taken a machine out of service. */
     static boolean isSuspended(MachineInfo machine) {
-        return !List.of(
-                        MachineInfo.State.UP,
-                        MachineInfo.State.AWAY,
-                        MachineInfo.State.JOINING,
-                        MachineInfo.State.LEAVING)
-                .contains(machine.getState());
+        return machine.getState() == MachineInfo.State.SUSPENDED;
     }
 
     List<MachineInfo> suspended() {

@@ -170,7 +170,7 @@ class DiagnosisTest {
     @Test
     void aMachineOutOfServiceIsNoProblemUnlessLookupsNeedIt() {
         switchOff("c");
-        machine("c").setState(MachineInfo.State.UNKNOWN);
+        machine("c").setState(MachineInfo.State.SUSPENDED);
         assertThat(watch.check().getState()).isEqualTo(State.SERVING);
         assertThat(watch.check().getSilentHostsList()).containsExactly("c.private");
 
@@ -273,7 +273,7 @@ class DiagnosisTest {
             list.clearProblems();
             unready.clear();
             for (String one : ALL) {
-                machine(one).setState(MachineInfo.State.forNumber(random.nextInt(5)));
+                machine(one).setState(MachineInfo.State.forNumber(random.nextInt(6)));
                 observe(one, Optional.of(READY).filter(_ -> random.nextBoolean()), 3);
                 if (random.nextBoolean()) {
                     unready.add(one);

@@ -45,7 +45,7 @@ class AbsencesTest {
 
     @Test
     void aMachineOutOfServiceIsNoReason() {
-        assertThat(absences.apply(WELL, machines(MachineInfo.State.UNKNOWN))).isEqualTo(WELL);
+        assertThat(absences.apply(WELL, machines(MachineInfo.State.SUSPENDED))).isEqualTo(WELL);
     }
 
     private static MachineList machines(MachineInfo.State state) {
