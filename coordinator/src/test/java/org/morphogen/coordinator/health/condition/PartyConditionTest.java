@@ -3,8 +3,11 @@ package org.morphogen.coordinator.health.condition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.base.Stopwatch;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.leader.LeaderLatch;
 import org.junit.jupiter.api.AfterEach;
@@ -162,6 +165,34 @@ class PartyConditionTest {
             assertThat(condition.getProblems(0).getDescription())
                     .startsWith("This party's head is block 5, and no newer blocks are being applied.")
                     .contains("is not on the chain");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void anExecutionClientThatHangsIsSeen() throws Exception {
+        party.close();
+        CountDownLatch thawed = new CountDownLatch(1);
+        try (FakeEthereumNode ethereum = new FakeEthereumNode()) {
+            ethereum.serve(Chains.branch('a', Chains.info('a', 0), 12));
+            party = new TestParty(folder.resolve("following"));
+            party.follow(ethereum.url(), 16);
+            party.writeSnapshot("first", Chains.info('a', 10));
+            party.startCoordinator("c1");
+            party.startNodes("n1", "n2");
+            party.publish("first");
+            awaitState("c1", State.SERVING);
+
+            ethereum.fail(Collections.nCopies(100, (FakeEthereumNode.Fault) _ -> thawed.await())
+                    .toArray(FakeEthereumNode.Fault[]::new));
+            Stopwatch time = Stopwatch.createStarted();
+
+            assertThat(awaitProblem("c1", Kind.HEAD_STALLED).getCondition().getProblemsList())
+                    .extracting(Problem::getCode)
+                    .contains("NO_BLOCKS");
+            System.out.println("A frozen execution client is reported after " + time);
+        } finally {
+            thawed.countDown();
         }
     }
 
