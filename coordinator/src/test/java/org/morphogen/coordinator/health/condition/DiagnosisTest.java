@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.morphogen.coordinator.cluster.membership.CoordinatorLinks;
 import org.morphogen.coordinator.cluster.membership.CoordinatorRegistration;
 import org.morphogen.coordinator.cluster.membership.NodeAdmission;
+import org.morphogen.coordinator.cluster.membership.NodeFaults;
 import org.morphogen.coordinator.cluster.membership.NodeObservation;
 import org.morphogen.coordinator.cluster.otherparty.OtherPartyReach;
 import org.morphogen.coordinator.following.epoch.Stall;
@@ -378,6 +379,7 @@ class DiagnosisTest {
                         RenewalStatus.getDefaultInstance(),
                         List.of(),
                         List.of(),
+                        NodeFaults.NONE,
                         Optional.empty(),
                         Optional.empty(),
                         List.of(),
