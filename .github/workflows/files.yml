@@ -14,12 +14,12 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-java@v5
         with: { distribution: temurin, java-version: 25, cache: maven }
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with: { init-shell: none }
       - run: sh .ci/install.sh
       - run: ./morphogen package
       - run: sh .ci/check-wallet.sh
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: linux
           path: |
@@ -34,7 +34,7 @@ jobs:
     timeout-minutes: 15
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with: { name: linux, path: deploy/target/release }
       - run: sh .ci/check-image.sh
 
@@ -52,7 +52,7 @@ jobs:
         with: { node-version: 26, package-manager-cache: false }
       - run: ./morphogen package --wallet
       - run: sh .ci/check-wallet.sh
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.system }}
           path: |

@@ -15,7 +15,7 @@ jobs:
     permissions: { contents: write, id-token: write, attestations: write }
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with: { path: target/files, merge-multiple: true }
       - run: sh .ci/publish.sh "$GITHUB_REF_NAME" target/files
         env:
