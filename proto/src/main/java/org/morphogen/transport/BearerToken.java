@@ -8,6 +8,7 @@ import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** The header in which a client sends its token. */
 public final class BearerToken {
@@ -29,7 +30,7 @@ public final class BearerToken {
     }
 
     /** Returns what sends a client's token with each call. */
-    static ClientInterceptor sending(String token) {
+    static ClientInterceptor sending(Supplier<String> token) {
         return new ClientInterceptor() {
             @Override
             public <Q, A> ClientCall<Q, A> interceptCall(
@@ -37,7 +38,7 @@ public final class BearerToken {
                 return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
                     @Override
                     public void start(Listener<A> answer, Metadata headers) {
-                        put(headers, token);
+                        put(headers, token.get());
                         super.start(answer, headers);
                     }
                 };

@@ -43,13 +43,16 @@ public final class GrpcChannels {
 
     static ManagedChannel channel(Endpoint to, PartyDialer dialer, Executor executor) {
         List<ClientInterceptor> interceptors = new ArrayList<>(List.of(dialer.bytes()));
-        dialer.trust().token().map(BearerToken::sending).ifPresent(interceptors::add);
+        dialer.trust().token().ifPresent(token -> interceptors.add(BearerToken.sending(() -> token)));
         return FACTORY.open(to, dialer.trust().asTls(), dialer.route(), executor, interceptors, CLIENT_WINDOW_BYTES);
     }
 
     /** Returns a gRPC channel to one endpoint. It connects when first used, and again when the connection is lost. */
     public static ManagedChannel channel(Endpoint to, TlsSettings tls, Executor executor) {
-        return FACTORY.open(to, tls, Route.DIRECT, executor, List.of(), DEFAULT_WINDOW_BYTES);
+        List<ClientInterceptor> token = tls.tokenFile().stream()
+                .map(file -> TokenFile.ofPlainText(file).sending())
+                .toList();
+        return FACTORY.open(to, tls, Route.DIRECT, executor, token, DEFAULT_WINDOW_BYTES);
     }
 
     /** Fails like {@link #channel} if a client could not use these settings; opens nothing. */
@@ -60,6 +63,7 @@ public final class GrpcChannels {
     /** Fails like {@link #channel} if these settings could not be used to call others; opens nothing. */
     public static void checkClient(TlsSettings tls) {
         PemFiles.requireReadable("tls.", tls);
+        tls.tokenFile().ifPresent(TokenFile::ofPlainText);
         if (!tls.isEmpty()) {
             FACTORY.check(tls);
         }

@@ -34,7 +34,7 @@ final class NettyChannels implements ChannelFactory {
      *
      * @param channels all that are open; those that nobody uses any more drop out
      */
-    private record Calling(SslContext context, Queue<WeakReference<ManagedChannel>> channels) {
+    private record Calling(SslContext context, TrustedCas trusted, Queue<WeakReference<ManagedChannel>> channels) {
         ManagedChannel add(ManagedChannel channel) {
             channels.removeIf(one -> one.get() == null);
             channels.add(new WeakReference<>(channel));
@@ -75,9 +75,13 @@ final class NettyChannels implements ChannelFactory {
             return builder.usePlaintext().build();
         }
         Calling calling = calling(tls);
-        return calling.add(builder.sslContext(calling.context())
-                .intercept(new ExplainedHandshakes(tls))
-                .build());
+        builder.sslContext(calling.context()).intercept(new ExplainedHandshakes(tls));
+        if (tls.members().isEmpty()) {
+            return calling.add(builder.build());
+        }
+        // A party's servers send each other wallets' keys, which a machine that has been removed must not get.
+        ServerRecheck recheck = new ServerRecheck(calling.trusted());
+        return calling.add(recheck.watch(builder.intercept(recheck).build()));
     }
 
     @Override
@@ -109,10 +113,10 @@ final class NettyChannels implements ChannelFactory {
     private static Calling calling(TlsSettings tls) {
         return CLIENTS.computeIfAbsent(tls, settings -> {
             Queue<WeakReference<ManagedChannel>> channels = new ConcurrentLinkedQueue<>();
-            SslContextBuilder builder =
-                    GrpcSslContexts.forClient().trustManager(new TrustedCas("tls.trusted", settings.trusted()));
+            TrustedCas trusted = new TrustedCas("tls.trusted", settings.trusted());
+            SslContextBuilder builder = GrpcSslContexts.forClient().trustManager(trusted);
             TlsContexts.identity(settings, () -> Calling.reconnect(channels)).ifPresent(builder::keyManager);
-            return new Calling(SslContexts.withoutSessions(builder), channels);
+            return new Calling(SslContexts.withoutSessions(builder), trusted, channels);
         });
     }
 }

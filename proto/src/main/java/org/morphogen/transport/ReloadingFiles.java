@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class ReloadingFiles<T> {
     private static final Logger LOG = LoggerFactory.getLogger(ReloadingFiles.class);
-    private static final Duration PAUSE = Duration.ofSeconds(10);
+    /** Short, since a caller that has lost its credential keeps its calls until the file is read. */
+    private static final Duration PAUSE = Duration.ofSeconds(3);
     /** All that this process has opened; those that nobody uses any more drop out. */
     private static final Queue<WeakReference<ReloadingFiles<?>>> ALL = new ConcurrentLinkedQueue<>();
 
@@ -74,6 +75,7 @@ public final class ReloadingFiles<T> {
                 return;
             }
             checkAll();
+            ServerRecheck.checkAll();
             Expiry.warn(Instant.now());
         }
     }

@@ -8,21 +8,15 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.stub.MetadataUtils;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.morphogen.failure.FailureReason;
-import org.morphogen.settings.TextFile;
 
 /** What calls about rounds need: a token that all who take part have of the party's operator. */
 public final class RoundToken {
     private static final Metadata.Key<String> HEADER =
             Metadata.Key.of("morphogen-round-token", Metadata.ASCII_STRING_MARSHALLER);
-    private static final int LEAST_CHARACTERS = 16;
 
     private RoundToken() {}
 
@@ -46,25 +40,24 @@ public final class RoundToken {
         if (everybody.isEmpty()) {
             return service;
         }
-        ReloadingFiles<byte[]> all = token("rounds.token", everybody.get());
-        Optional<ReloadingFiles<byte[]>> some = readers.map(file -> token("rounds.readerToken", file));
+        TokenFile all = new TokenFile("rounds.token", everybody.get());
+        Optional<TokenFile> some = readers.map(file -> new TokenFile("rounds.readerToken", file));
         ServerInterceptor check = new ServerInterceptor() {
             @Override
             public <Q, A> ServerCall.Listener<Q> interceptCall(
                     ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-                byte[] sent =
-                        Optional.ofNullable(headers.get(HEADER)).orElse("").getBytes(StandardCharsets.UTF_8);
-                boolean isReader = some.filter(token -> MessageDigest.isEqual(sent, token.get()))
-                        .isPresent();
-                if (!MessageDigest.isEqual(sent, all.get())
-                        && !(isReader
-                                && reading.contains(call.getMethodDescriptor().getFullMethodName()))) {
-                    throw FailureReason.NOT_ALLOWED.because(
-                            isReader
-                                    ? "This token only allows reading rounds."
-                                    : "This party requires a valid token for rounds. Ask its operator for one, and"
-                                            + " set roundToken.");
-                }
+                String sent = Optional.ofNullable(headers.get(HEADER)).orElse("");
+                boolean reads = reading.contains(call.getMethodDescriptor().getFullMethodName());
+                Permission.require(() -> {
+                    boolean isReader = some.filter(token -> token.matches(sent)).isPresent();
+                    if (!all.matches(sent) && !(isReader && reads)) {
+                        throw FailureReason.NOT_ALLOWED.because(
+                                isReader
+                                        ? "This token only allows reading rounds."
+                                        : "This party requires a valid token for rounds. Ask its operator for one, and"
+                                                + " set roundToken.");
+                    }
+                });
                 return next.startCall(call, headers);
             }
         };
@@ -74,27 +67,8 @@ public final class RoundToken {
     /** Fails with SETTINGS_INVALID where {@link #guarding} would. */
     public static void check(Optional<Path> everybody, Optional<Path> readers) {
         if (everybody.isPresent()) {
-            read("rounds.token", everybody.get());
-            readers.ifPresent(file -> read("rounds.readerToken", file));
+            TokenFile.read("rounds.token", everybody.get());
+            readers.ifPresent(file -> TokenFile.read("rounds.readerToken", file));
         }
-    }
-
-    /** Returns the token in a file, which is read again when it changes. */
-    private static ReloadingFiles<byte[]> token(String setting, Path file) {
-        return new ReloadingFiles<>(List.of(file), () -> read(setting, file));
-    }
-
-    private static byte[] read(String setting, Path file) {
-        try {
-            String token = TextFile.read(file, 1).strip();
-            if (token.length() >= LEAST_CHARACTERS) {
-                return token.getBytes(StandardCharsets.UTF_8);
-            }
-        } catch (IOException e) {
-            throw FailureReason.SETTINGS_INVALID.because(
-                    setting + ": " + file + " cannot be read: " + e.getMessage() + ".");
-        }
-        throw FailureReason.SETTINGS_INVALID.because(
-                setting + ": " + file + " has no token of at least " + LEAST_CHARACTERS + " characters.");
     }
 }

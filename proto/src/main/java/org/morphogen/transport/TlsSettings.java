@@ -14,6 +14,7 @@ import org.morphogen.settings.Setting;
  * @param trusted whom this process believes when it calls others; if absent, the authorities that Java knows
  * @param members whose certificates may command this process if it is a server, each as its role allows
  * @param publicTrust whether a client without any of these files uses TLS nevertheless
+ * @param tokenFile what takes the place of certificates on plain text
  */
 public record TlsSettings(
         @Setting("Certificate chain of this process, PEM.") Optional<Path> certificate,
@@ -34,7 +35,11 @@ public record TlsSettings(
         @Setting(
                 value = "Connect with TLS even if no file is set, using Java's default trust store.",
                 byDefault = "false")
-        boolean publicTrust) {
+        boolean publicTrust,
+
+        @Setting("File with a token that takes the place of certificates on loopback. A server obeys only callers that"
+                + " send it. If neither is set, it obeys every user of the machine.")
+        Optional<Path> tokenFile) {
 
     /** Settings without TLS: plain text, which is allowed only on loopback. */
     public static final TlsSettings NONE = new TlsSettings(Optional.empty(), Optional.empty(), Optional.empty());
@@ -44,7 +49,21 @@ public record TlsSettings(
         this(certificate, privateKey, Optional.empty(), trusted, Optional.empty(), false);
     }
 
+    /** Creates settings without a token. */
+    public TlsSettings(
+            Optional<Path> certificate,
+            Optional<Path> privateKey,
+            Optional<Path> passphraseFile,
+            Optional<Path> trusted,
+            Optional<Path> members,
+            boolean publicTrust) {
+        this(certificate, privateKey, passphraseFile, trusted, members, publicTrust, Optional.empty());
+    }
+
     public TlsSettings {
+        if (tokenFile.isPresent() && (certificate.isPresent() || trusted.isPresent() || publicTrust)) {
+            throw new IllegalArgumentException("tokenFile: is for plain text; leave it out with certificates");
+        }
         if (publicTrust && trusted.isPresent()) {
             throw new IllegalArgumentException("publicTrust and trusted are mutually exclusive; set only one");
         }
@@ -59,6 +78,12 @@ public record TlsSettings(
         if (passphraseFile.isPresent() && privateKey.isEmpty()) {
             throw new IllegalArgumentException("passphraseFile: needs privateKey, the key that it decrypts");
         }
+    }
+
+    /** Returns the settings for plain text on loopback, where only those who can read this file count as the party's own. */
+    public static TlsSettings withToken(Path file) {
+        Optional<Path> none = Optional.empty();
+        return new TlsSettings(none, none, none, none, none, false, Optional.of(file));
     }
 
     /** Returns whether these settings mean plain text. */

@@ -9,8 +9,11 @@ import io.grpc.ServerInterceptor;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Set;
+import org.morphogen.failure.FailureReason;
 import org.morphogen.protocol.v1.Role;
 import org.morphogen.server.fairness.Peer;
+import org.morphogen.transport.BearerToken;
+import org.morphogen.transport.Permission;
 
 /**
  * Who makes the current call: somebody on this machine if the server speaks plain text, else whoever the client's certificate
@@ -21,11 +24,14 @@ import org.morphogen.server.fairness.Peer;
  * @param problem why the certificate does not count; empty if it does, or if there is none
  */
 public record Caller(Set<Role> roles, String name, String problem) {
-    /** Anybody on this machine, who may do everything where plain text is spoken. */
+    /** Somebody on this machine, who may do everything where plain text is spoken: with the token, if there is one. */
     public static final Caller LOCAL = new Caller(EnumSet.allOf(Role.class), "a local caller", "");
 
     /** Somebody without a certificate. */
     public static final Caller STRANGER = new Caller(Set.of(), "an unauthenticated caller", "");
+
+    /** Somebody on this machine who has not sent the token that the server requires. */
+    static final Caller WITHOUT_TOKEN = new Caller(Set.of(), "a local caller without the token", "");
 
     private static final Context.Key<Caller> CURRENT = Context.keyWithDefault("morphogen-caller", STRANGER);
 
@@ -48,7 +54,13 @@ public record Caller(Set<Role> roles, String name, String problem) {
         return !roles.isEmpty();
     }
 
-    /** Returns a server interceptor that puts the caller and its {@link Peer} into the context of every call. */
+    private void requireRolesOf(Caller earlier) {
+        if (!roles.containsAll(earlier.roles)) {
+            throw FailureReason.NOT_ALLOWED.because("The caller has lost its role.");
+        }
+    }
+
+    /** Returns a server interceptor that puts the caller and its {@link Peer} into the context of every call. A call ends when its caller loses a role. */
     public static ServerInterceptor identifying() {
         return new ServerInterceptor() {
             @Override
@@ -57,7 +69,12 @@ public record Caller(Set<Role> roles, String name, String problem) {
                 Context context = Context.current();
                 Connection connection = call.getAttributes().get(Connection.ATTRIBUTE);
                 if (connection != null) {
-                    context = connection.peer().in(context.withValue(CURRENT, connection.caller()));
+                    String token = BearerToken.of(headers).orElse("");
+                    Caller caller = connection.caller(token);
+                    if (caller.isMember()) {
+                        Permission.require(() -> connection.caller(token).requireRolesOf(caller));
+                    }
+                    context = connection.peer().in(context.withValue(CURRENT, caller));
                 }
                 return Contexts.interceptCall(context, call, headers, next);
             }

@@ -1,5 +1,6 @@
 package org.morphogen.server.grpc;
 
+import com.google.common.collect.Comparators;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.ServerTransportFilter;
@@ -17,9 +18,10 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.protocol.v1.Role;
 import org.morphogen.server.fairness.Peer;
+import org.morphogen.transport.TokenFile;
 
 /**
- * What a server knows of a client that is connected. Its certificate is checked again from time to time, and when the
+ * What a server knows of a client that is connected. Its certificate is checked again from time to time, when it expires, and when the
  * authorities change, so that a connection does not outlast the right to command. Thread-safe.
  */
 public final class Connection {
@@ -29,13 +31,16 @@ public final class Connection {
     private final Peer peer;
     private final List<X509Certificate> chain;
     private final ClientCertificateRoles members;
+    private final Optional<TokenFile> token;
     private volatile Check last;
 
     private record Check(Caller caller, Optional<X509ExtendedTrustManager> authorities, Instant until) {}
 
-    private Connection(Attributes attributes, ClientCertificateRoles members, Caller plainText) {
+    private Connection(
+            Attributes attributes, ClientCertificateRoles members, Caller plainText, Optional<TokenFile> token) {
         @Nullable SSLSession session = attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
         this.members = members;
+        this.token = token;
         this.chain = session == null ? List.of() : certificates(session);
         this.last = session == null ? new Check(plainText, Optional.empty(), Instant.MAX) : check();
         this.peer = Peer.of(
@@ -49,13 +54,14 @@ public final class Connection {
      * Returns a gRPC filter that stores what is known of the client of every new connection in its attributes.
      *
      * @param plainText who calls if the server speaks plain text
+     * @param token what that caller must send with each call
      */
-    static ServerTransportFilter filter(ClientCertificateRoles members, Caller plainText) {
+    static ServerTransportFilter filter(ClientCertificateRoles members, Caller plainText, Optional<TokenFile> token) {
         return new ServerTransportFilter() {
             @Override
             public Attributes transportReady(Attributes attributes) {
                 return attributes.toBuilder()
-                        .set(ATTRIBUTE, new Connection(attributes, members, plainText))
+                        .set(ATTRIBUTE, new Connection(attributes, members, plainText, token))
                         .build();
             }
         };
@@ -68,7 +74,10 @@ public final class Connection {
                 .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, remote)
                 .build();
         return known.toBuilder()
-                .set(ATTRIBUTE, new Connection(known, new ClientCertificateRoles(Optional.empty()), Caller.STRANGER))
+                .set(
+                        ATTRIBUTE,
+                        new Connection(
+                                known, new ClientCertificateRoles(Optional.empty()), Caller.STRANGER, Optional.empty()))
                 .build();
     }
 
@@ -76,7 +85,12 @@ public final class Connection {
         return peer;
     }
 
-    public Caller caller() {
+    /** Returns who makes a call with this bearer token, which may be empty. */
+    Caller caller(String sent) {
+        return token.isEmpty() || token.get().matches(sent) ? caller() : Caller.WITHOUT_TOKEN;
+    }
+
+    private Caller caller() {
         Check check = last;
         if (Instant.now().isAfter(check.until()) || !check.authorities().equals(current())) {
             check = check();
@@ -91,10 +105,15 @@ public final class Connection {
 
     private Check check() {
         Optional<X509ExtendedTrustManager> authorities = current();
+        Instant now = Instant.now();
+        Instant until = chain.stream()
+                .map(certificate -> certificate.getNotAfter().toInstant())
+                .filter(now::isBefore)
+                .reduce(now.plus(CHECKED_FOR), Comparators::min);
         return new Check(
                 chain.isEmpty() ? Caller.STRANGER : ClientCertificateRoles.caller(chain, authorities),
                 authorities,
-                Instant.now().plus(CHECKED_FOR));
+                until);
     }
 
     static List<X509Certificate> certificates(SSLSession session) {

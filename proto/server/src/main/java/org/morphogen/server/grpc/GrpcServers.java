@@ -29,6 +29,7 @@ import org.morphogen.transport.PemFiles;
 import org.morphogen.transport.SslContexts;
 import org.morphogen.transport.TlsContexts;
 import org.morphogen.transport.TlsSettings;
+import org.morphogen.transport.TokenFile;
 
 /**
  * Opens all gRPC servers, so that TLS and the {@link Limits} apply everywhere. Plain text is allowed only on loopback: for
@@ -112,7 +113,10 @@ public final class GrpcServers {
                 .permitKeepAliveWithoutCalls(true)
                 .keepAliveTime(Limits.KEEPALIVE_AFTER.toSeconds(), TimeUnit.SECONDS)
                 .keepAliveTimeout(Limits.KEEPALIVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-                .addTransportFilter(Connection.filter(new ClientCertificateRoles(tls.members()), access.plainText()))
+                .addTransportFilter(Connection.filter(
+                        new ClientCertificateRoles(tls.members()),
+                        access.plainText(),
+                        tls.tokenFile().map(TokenFile::ofPlainText)))
                 .addStreamTracerFactory(access.calls())
                 .intercept(Caller.identifying())
                 .intercept(new FailureReplies());

@@ -4,18 +4,22 @@ import io.grpc.Context;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
 import org.morphogen.server.fairness.FairShares;
 import org.morphogen.server.fairness.Peer;
 import org.morphogen.server.grpc.RefusalCounters.Refusal;
 import org.morphogen.transport.Limits;
+import org.morphogen.transport.Permission;
 
 /**
  * Counts the bytes that wait in the server's memory because of one call: messages that are incomplete or unread, and
- * answers that the client has not read. A call that has no room for its waiting bytes, is evicted, or has bytes that wait
- * too long, is reset; only that frees the buffers that gRPC holds for it. Thread-safe.
+ * answers that the client has not read. A call that has no room for its waiting bytes, is evicted, has bytes that wait
+ * too long, or has lost a {@link Permission}, is reset; only that frees the buffers that gRPC holds for it. Thread-safe.
  */
 public final class OpenCall extends ServerStreamTracer {
     static final Context.Key<OpenCall> CURRENT = Context.key("morphogen-open-call");
@@ -29,6 +33,7 @@ public final class OpenCall extends ServerStreamTracer {
     private static final String TOO_LONG = "The message is too long.";
 
     private final OpenCalls all;
+    private final Queue<Permission> permissions = new ConcurrentLinkedQueue<>();
     private Context.@Nullable CancellableContext context;
     private @Nullable Shares shares;
     private long waitingBytes;
@@ -50,9 +55,26 @@ public final class OpenCall extends ServerStreamTracer {
     /** Creates a cancellable gRPC context for the call, through which any thread can reset the call. */
     @Override
     public synchronized Context filterContext(Context parent) {
-        Context.CancellableContext callContext = parent.withValue(CURRENT, this).withCancellation();
+        Context.CancellableContext callContext = parent.withValues(CURRENT, this, Permission.OF_CALL, this::dependOn)
+                .withCancellation();
         context = callContext;
         return callContext;
+    }
+
+    private synchronized void dependOn(Permission permission) {
+        if (!closed) {
+            permissions.add(permission);
+            all.add(this);
+        }
+    }
+
+    /** Resets the call if its caller would no longer be let in. */
+    void endIfForbidden() {
+        try {
+            permissions.forEach(Permission::check);
+        } catch (MorphogenException e) {
+            reset(e.explain());
+        }
     }
 
     /**
@@ -177,8 +199,8 @@ public final class OpenCall extends ServerStreamTracer {
     @Override
     public synchronized void streamClosed(Status status) {
         closed = true;
+        all.remove(this);
         if (shares != null) {
-            all.remove(this);
             shares.bytes().close();
             shares.call().close();
             shares = null;

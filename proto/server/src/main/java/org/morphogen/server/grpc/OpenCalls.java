@@ -31,12 +31,18 @@ import org.morphogen.transport.Limits;
  */
 public final class OpenCalls extends ServerStreamTracer.Factory {
     private static final Duration STALL_CHECKS = Duration.ofSeconds(5);
+    private static final Duration PERMISSION_CHECKS = Duration.ofSeconds(1);
 
     /** All servers of a process share its heap, so they share these limits. */
     public static final OpenCalls OF_PROCESS = new OpenCalls();
 
     static {
         var _ = PeriodicTask.start("stalled-calls", MonotonicClock.SYSTEM, STALL_CHECKS, OF_PROCESS::endStalled);
+        var _ = PeriodicTask.start(
+                "permissions",
+                MonotonicClock.SYSTEM,
+                PERMISSION_CHECKS,
+                () -> OF_PROCESS.open.forEach(OpenCall::endIfForbidden));
     }
 
     private final FairShares calls;

@@ -72,6 +72,9 @@ public final class RoleCheck implements ServerInterceptor {
     }
 
     private static String refusal(Caller caller, Set<Role> allowed) {
+        if (caller.equals(Caller.WITHOUT_TOKEN)) {
+            return "This call needs the party's token. Run it as the party's user, with --config and the admin.yaml in its folder; see tls.tokenFile.";
+        }
         String wanted = allowed.stream().map(RoleCheck::text).collect(Collectors.joining(" or "));
         String own = caller.roles().stream().map(RoleCheck::text).collect(Collectors.joining(", "));
         String why = !caller.problem().isEmpty()

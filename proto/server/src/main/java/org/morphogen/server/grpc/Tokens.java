@@ -21,6 +21,7 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.server.fairness.Peer;
 import org.morphogen.settings.TextFile;
 import org.morphogen.transport.BearerToken;
+import org.morphogen.transport.Permission;
 import org.morphogen.transport.ReloadingFiles;
 
 /**
@@ -75,13 +76,18 @@ public final class Tokens implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        String holder = BearerToken.of(headers)
-                .map(token -> holders.get().get(hash(token)))
-                .orElse(null);
+        String hash = hash(BearerToken.of(headers).orElse(""));
+        Permission.require(() -> holderOf(hash));
+        return Contexts.interceptCall(
+                Peer.current().withToken(holderOf(hash)).in(Context.current()), call, headers, next);
+    }
+
+    private String holderOf(String hash) {
+        String holder = holders.get().get(hash);
         if (holder == null) {
             throw FailureReason.NOT_ALLOWED.because(
                     "This party requires a valid token. Ask its operator for one, and set tls.token.");
         }
-        return Contexts.interceptCall(Peer.current().withToken(holder).in(Context.current()), call, headers, next);
+        return holder;
     }
 }

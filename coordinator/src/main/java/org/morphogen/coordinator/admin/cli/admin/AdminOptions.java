@@ -32,7 +32,7 @@ final class AdminOptions {
             names = "--config",
             paramLabel = "FILE",
             description =
-                    "Settings, YAML: coordinators and certificates; see 'morphogen settings admin'. Default: admin.yaml of the party in ~/morphogen-party, or of the service.")
+                    "Settings, YAML: coordinators, and certificates or a token; see 'morphogen settings admin'. Default: admin.yaml of the party in ~/morphogen-party, or of the service.")
     private @Nullable Path config;
 
     @Option(
@@ -126,9 +126,18 @@ final class AdminOptions {
     }
 
     private Optional<AdminSettings> settings() {
-        return Optional.ofNullable(config)
-                .or(() -> coordinators.isEmpty() ? ofLocalParty() : Optional.empty())
-                .map(path -> SettingsFile.load(path, AdminSettings.class));
+        if (config != null || coordinators.isEmpty()) {
+            return Optional.ofNullable(config).or(AdminOptions::ofLocalParty).map(AdminOptions::load);
+        }
+        // The local party's token goes to its own coordinator alone.
+        return ofLocalParty()
+                .filter(Files::isReadable)
+                .map(AdminOptions::load)
+                .filter(local -> local.coordinators().containsAll(coordinators));
+    }
+
+    private static AdminSettings load(Path file) {
+        return SettingsFile.load(file, AdminSettings.class);
     }
 
     private static Optional<Path> ofLocalParty() {

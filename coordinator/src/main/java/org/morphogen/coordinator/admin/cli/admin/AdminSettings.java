@@ -10,7 +10,7 @@ import org.morphogen.transport.TlsSettings;
  * What {@code morphogen admin} needs to reach a party, so that it need not be typed each time.
  *
  * @param coordinators the party's coordinators, at least one
- * @param tls the administrator's certificate, and which certificates to trust
+ * @param tls the administrator's certificate and which certificates to trust, or a token
  */
 public record AdminSettings(
         @Setting("Coordinators of the party; each is tried in turn.")
