@@ -20,6 +20,7 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.runtime.disk.DurableFile;
 import org.morphogen.settings.TextFile;
+import org.morphogen.transport.Permission;
 import org.morphogen.transport.ReloadingFiles;
 
 /** The secret that permits a join. It has a header of its own, so no other service ever accepts it. */
@@ -140,10 +141,12 @@ public final class JoinToken {
             public <Q, A> ServerCall.Listener<Q> interceptCall(
                     ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
                 String sent = Objects.requireNonNullElse(headers.get(HEADER), "");
-                if (!MessageDigest.isEqual(
-                        sent.getBytes(StandardCharsets.UTF_8), token.get().getBytes(StandardCharsets.UTF_8))) {
-                    throw FailureReason.NOT_ALLOWED.because("This is not the party's join token.");
-                }
+                Permission.require(() -> {
+                    if (!MessageDigest.isEqual(
+                            sent.getBytes(StandardCharsets.UTF_8), token.get().getBytes(StandardCharsets.UTF_8))) {
+                        throw FailureReason.NOT_ALLOWED.because("This is not the party's join token.");
+                    }
+                });
                 return next.startCall(call, headers);
             }
         };
