@@ -128,7 +128,7 @@ public final class Coordinator implements AutoCloseable {
             this.publications =
                     new PublicationFolder(settings.snapshots().resolve(".rounds-" + settings.coordinatorId()));
             ClusterPaths paths = new ClusterPaths(settings.party());
-            this.client = parts.add(ZooKeeperConnection.open(settings.zookeeper()));
+            this.client = parts.add(ZooKeeperConnection.open(settings.zookeeper(), settings.party()));
             this.leader = new LeaderWork(client, paths, settings.coordinatorId());
             AdmissionReader admissions =
                     new AdmissionReader(settings.admission(), new ZooKeeperMirror(client, paths), paths);

@@ -1,8 +1,11 @@
 package org.morphogen.deploy.launch;
 
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import org.morphogen.deploy.zookeeper.EnsembleServer;
+import org.morphogen.deploy.zookeeper.SessionPasswordCheck;
 import org.morphogen.deploy.zookeeper.StandaloneZooKeeper;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
@@ -39,6 +42,13 @@ final class ZooKeeperCommand implements Callable<Integer> {
             description = "Tick in milliseconds. Default: ${DEFAULT-VALUE}.")
     private int tickMillis;
 
+    @Option(
+            names = "--password-file",
+            paramLabel = "FILE",
+            description =
+                    "Answer only those who have this file as zookeeper.sessionPasswordFile. Without it, every user of the machine may connect.")
+    private @Nullable Path passwordFile;
+
     /** For the supervisor of a member, which writes zoo.cfg. */
     @Option(names = "--ensemble", hidden = true)
     private boolean ensemble;
@@ -48,6 +58,7 @@ final class ZooKeeperCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        Optional.ofNullable(passwordFile).ifPresent(SessionPasswordCheck::enforce);
         try {
             if (ensemble) {
                 EnsembleServer server = new EnsembleServer(data);

@@ -302,7 +302,8 @@ final class ManualCluster {
                 file.apply("node-a-zookeeper.pem"),
                 file.apply("authority.pem"),
                 Optional.empty(),
-                file.apply("zookeeper.password"));
+                file.apply("zookeeper.password"),
+                Optional.empty());
         for (Endpoint server : servers) {
             await().atMost(Waits.TIMEOUT)
                     .until(

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * Whose certificates may command this process: those of the party's own authorities, each as the role that its subject names.
  * Everybody else is a stranger, who may still call what is open to all. Thread-safe.
  */
-final class ClientCertificateRoles {
+public final class ClientCertificateRoles {
     private static final Logger LOG = LoggerFactory.getLogger(ClientCertificateRoles.class);
     private static final String ROLE = "OU";
 
@@ -52,7 +52,7 @@ final class ClientCertificateRoles {
     }
 
     /** Returns who the holder of a certificate is. */
-    static Caller caller(List<X509Certificate> chain, Optional<X509ExtendedTrustManager> authorities) {
+    public static Caller caller(List<X509Certificate> chain, Optional<X509ExtendedTrustManager> authorities) {
         X509Certificate certificate = chain.getFirst();
         String name = certificate.getSubjectX500Principal().getName();
         if (certificate.getNotAfter().toInstant().isBefore(Instant.now())) {
@@ -84,7 +84,8 @@ final class ClientCertificateRoles {
         return new Caller(Set.of(), name, problem);
     }
 
-    private static Set<Role> roles(String subject) {
+    /** Returns the roles that a certificate's subject names. */
+    public static Set<Role> roles(String subject) {
         Set<Role> roles = EnumSet.noneOf(Role.class);
         try {
             new LdapName(subject)

@@ -19,6 +19,11 @@ public record ClusterPaths(int party) {
         return "/morphogen/party-" + party;
     }
 
+    /** Returns the parent path under which servers show their certificates. Others may write there, so it is outside the root. */
+    public String identityClaims() {
+        return root() + "-identities";
+    }
+
     /** Returns where the supervisor of a coordinator keeps the party's roster for it, without the secrets. */
     public String machines(String coordinatorId) {
         return root() + "/machines/" + coordinatorId;

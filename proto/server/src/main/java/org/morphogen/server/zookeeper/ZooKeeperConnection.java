@@ -7,16 +7,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.curator.framework.AuthInfo;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
-import org.apache.curator.framework.api.ACLProvider;
 import org.apache.curator.retry.BoundedExponentialBackoffRetry;
-import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.common.ClientX509Util;
 import org.apache.zookeeper.common.X509Util;
-import org.apache.zookeeper.data.ACL;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.transport.Endpoint;
 
 /** Opens all connections to ZooKeeper. */
@@ -28,8 +28,6 @@ public final class ZooKeeperConnection {
     /** The name that goes with the password. */
     private static final String USER = "morphogen";
 
-    static final String AUTH_SCHEME = "digest";
-
     private ZooKeeperConnection() {}
 
     /**
@@ -37,12 +35,34 @@ public final class ZooKeeperConnection {
      * caller closes it. Fails with SETTINGS_INVALID when keyStore or trustStore cannot be used.
      */
     public static CuratorFramework open(ZooKeeperSettings settings) {
+        return open(settings, new RecordAcl(settings));
+    }
+
+    /** Does the same for a coordinator or node, which also keeps others from changing its party's records. */
+    public static CuratorFramework open(ZooKeeperSettings settings, int party) {
+        RecordAcl acl = new RecordAcl(settings);
+        CuratorFramework client = open(settings, acl);
+        RecordTree records = new RecordTree(client, new ClusterPaths(party), MonotonicClock.SYSTEM);
+        if (settings.passwordFile().isPresent()) {
+            new PasswordLock(records).keepWhileOpen(client);
+        } else if (settings.keyStore().isPresent()) {
+            new IdentityLock(records, new IdentityClaims(client, new ClusterPaths(party), settings), acl)
+                    .keepWhileOpen(client);
+        }
+        return client;
+    }
+
+    static CuratorFramework open(ZooKeeperSettings settings, RecordAcl acl) {
         int sessionTimeoutMillis = (int) settings.sessionTimeout().toMillis();
         CuratorFrameworkFactory.Builder builder = CuratorFrameworkFactory.builder();
         settings.root().ifPresent(root -> builder.namespace(root.substring(1)));
-        settings.passwordFile().ifPresent(file -> protect(builder, credentials(file)));
+
         CuratorFramework client = builder.connectString(
                         settings.servers().stream().map(Endpoint::toString).collect(Collectors.joining(",")))
+                // Curator would take the addresses from the ensemble's own settings, which may lack the port for TLS.
+                .ensembleTracker(false)
+                .authorization(passwords(settings))
+                .aclProvider(acl)
                 .sessionTimeoutMs(sessionTimeoutMillis)
                 .connectionTimeoutMs(Math.min(CONNECT_TIMEOUT_MILLIS, sessionTimeoutMillis))
                 .retryPolicy(new BoundedExponentialBackoffRetry(FIRST_RETRY_MILLIS, LONGEST_RETRY_MILLIS, RETRIES))
@@ -57,26 +77,19 @@ public final class ZooKeeperConnection {
     /** Fails with SETTINGS_INVALID if a file that the settings name cannot be used; connects to nobody. */
     public static void check(ZooKeeperSettings settings) {
         clientConfig(settings);
-        settings.passwordFile().ifPresent(ZooKeeperConnection::password);
+        passwords(settings);
     }
 
-    /** Lets only those read and change what this client writes who know the password too. */
-    private static void protect(CuratorFrameworkFactory.Builder builder, byte[] credentials) {
-        builder.authorization(AUTH_SCHEME, credentials).aclProvider(new ACLProvider() {
-            @Override
-            public List<ACL> getDefaultAcl() {
-                return ZooDefs.Ids.CREATOR_ALL_ACL;
-            }
-
-            @Override
-            public List<ACL> getAclForPath(String path) {
-                return ZooDefs.Ids.CREATOR_ALL_ACL;
-            }
-        });
-    }
-
-    static byte[] credentials(Path passwordFile) {
-        return (USER + ":" + password(passwordFile)).getBytes(StandardCharsets.UTF_8);
+    /** Returns what a session sends first; fails with SETTINGS_INVALID if a file cannot be used. */
+    static List<AuthInfo> passwords(ZooKeeperSettings settings) {
+        return Stream.concat(
+                        settings.sessionPasswordFile().map(SessionPassword::in).stream(),
+                        settings
+                                .passwordFile()
+                                .map(file -> new AuthInfo(
+                                        "digest", (USER + ":" + password(file)).getBytes(StandardCharsets.UTF_8)))
+                                .stream())
+                .toList();
     }
 
     /** A byte order mark stays part of the password, since the permissions that ZooKeeper has stored were made from it. */

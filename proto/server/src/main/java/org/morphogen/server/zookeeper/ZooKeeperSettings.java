@@ -16,6 +16,7 @@ import org.morphogen.transport.Endpoint;
  * @param keyStore certificate and key of this process in one PEM file
  * @param root path below which the party's records are
  * @param passwordFile file with the password that protects them
+ * @param sessionPasswordFile file with the {@link SessionPassword}
  * @param trustStore PEM file of the certificates that sign the servers' certificates; set together with keyStore,
  *     required for servers beyond loopback
  */
@@ -35,9 +36,12 @@ public record ZooKeeperSettings(
                 + " they are at the top level.")
         Optional<String> root,
 
-        @Setting("File with a password, the same for all processes of the party. Records written with it cannot be"
-                + " read or changed without it, so set it before the party's first start.")
-        Optional<Path> passwordFile) {
+        @Setting("File with a password, the same for all processes of the party. The records can then be"
+                + " neither read nor changed without it. If unset, TLS lets only coordinators and nodes change them.")
+        Optional<Path> passwordFile,
+
+        @Setting("File with the password that 'morphogen zookeeper --password-file' demands of every session.")
+        Optional<Path> sessionPasswordFile) {
 
     private static final Duration SHORTEST = Duration.ofSeconds(2);
     private static final Duration LONGEST = Duration.ofMinutes(2);
@@ -45,7 +49,7 @@ public record ZooKeeperSettings(
     /** Creates settings for an ensemble that only this party uses. */
     public ZooKeeperSettings(
             List<Endpoint> servers, Duration sessionTimeout, Optional<Path> keyStore, Optional<Path> trustStore) {
-        this(servers, sessionTimeout, keyStore, trustStore, Optional.empty(), Optional.empty());
+        this(servers, sessionTimeout, keyStore, trustStore, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     public ZooKeeperSettings {

@@ -74,9 +74,8 @@ public record ZooKeeperTrial(Endpoint server, Outcome outcome, String finding) {
     private static Optional<ZooKeeperTrial> session(ZooKeeperSettings settings, int party, Endpoint server) {
         try (ZooKeeper client =
                 new ZooKeeper(server.toString(), TIMEOUT_MILLIS, _ -> {}, ZooKeeperConnection.clientConfig(settings))) {
-            settings.passwordFile()
-                    .map(ZooKeeperConnection::credentials)
-                    .ifPresent(credentials -> client.addAuthInfo(ZooKeeperConnection.AUTH_SCHEME, credentials));
+            ZooKeeperConnection.passwords(settings)
+                    .forEach(password -> client.addAuthInfo(password.getScheme(), password.getAuth()));
             return Optional.of(records(client, settings.root().orElse(""), party, server));
         } catch (KeeperException.NoAuthException e) {
             return Optional.of(new ZooKeeperTrial(
@@ -84,6 +83,12 @@ public record ZooKeeperTrial(Endpoint server, Outcome outcome, String finding) {
                     Outcome.REFUSED,
                     "its records are protected by a different password; give all processes the same"
                             + " zookeeper.passwordFile"));
+        } catch (KeeperException.AuthFailedException | KeeperException.SessionClosedRequireAuthException e) {
+            return Optional.of(
+                    new ZooKeeperTrial(
+                            server,
+                            Outcome.REFUSED,
+                            "it refuses the session; zookeeper.sessionPasswordFile must be its --password-file, and unset if it has none"));
         } catch (KeeperException | IOException e) {
             return Optional.empty();
         } catch (InterruptedException e) {

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.server.NIOServerCnxnFactory;
 import org.apache.zookeeper.server.ServerCnxnFactory;
 import org.apache.zookeeper.server.ZooKeeperServer;
@@ -65,7 +68,8 @@ final class ZooKeeperConnectionTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.of("/shared/ethereum"),
-                Optional.of(password));
+                Optional.of(password),
+                Optional.empty());
         try (CuratorFramework own = ZooKeeperConnection.open(apart);
                 CuratorFramework other = ZooKeeperConnection.open(plain)) {
             own.create().creatingParentsIfNeeded().forPath("/morphogen/record", new byte[] {1});
@@ -92,6 +96,34 @@ final class ZooKeeperConnectionTest {
             server = startServer(port);
 
             assertThat(client.getData().forPath("/a")).containsExactly(1);
+        } finally {
+            server.shutdown();
+        }
+    }
+
+    /** An ensemble's own settings name the port for plain text, and addresses that only its servers may reach. */
+    @Test
+    @Tag("slow")
+    void keepsToTheOperatorsAddresses() throws Exception {
+        ServerCnxnFactory server = startServer(0);
+        int port = server.getLocalPort();
+        try (ServerSocket elsewhere = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            String layout =
+                    "server.1=127.0.0.1:2888:3888:participant;127.0.0.1:" + elsewhere.getLocalPort() + "\nversion=1";
+            server.getZooKeeperServer()
+                    .getZKDatabase()
+                    .getDataTree()
+                    .setData(ZooDefs.CONFIG_NODE, layout.getBytes(StandardCharsets.UTF_8), 1, 0, 0);
+            try (CuratorFramework client = ZooKeeperConnection.open(settings(port))) {
+                client.create().forPath("/a", new byte[] {1});
+                server.shutdown();
+
+                server = startServer(port);
+
+                assertThat(client.getData().forPath("/a")).containsExactly(1);
+                assertThat(client.getZookeeperClient().getCurrentConnectionString())
+                        .isEqualTo("127.0.0.1:" + port);
+            }
         } finally {
             server.shutdown();
         }

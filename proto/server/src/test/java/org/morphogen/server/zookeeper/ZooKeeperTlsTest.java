@@ -3,22 +3,13 @@ package org.morphogen.server.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.zookeeper.server.NettyServerCnxnFactory;
-import org.apache.zookeeper.server.ServerCnxnFactory;
-import org.apache.zookeeper.server.ZooKeeperServer;
-import org.apache.zookeeper.server.auth.ProviderRegistry;
-import org.apache.zookeeper.server.auth.X509AuthenticationProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -30,7 +21,6 @@ import org.morphogen.transport.Endpoint;
 
 /** Tests against a ZooKeeper server that accepts only TLS, and only from one trusted client. */
 final class ZooKeeperTlsTest {
-    private static final Map<String, String> BEFORE = new HashMap<>();
 
     @TempDir
     private static Path folder;
@@ -38,40 +28,19 @@ final class ZooKeeperTlsTest {
     private static PemIdentity process;
     private static PemIdentity untrusted;
     private static PemIdentity ensemble;
-    private static ServerCnxnFactory server;
+    private static TlsZooKeeper server;
 
     @BeforeAll
     static void start() throws Exception {
         process = PemIdentity.make(folder, "process");
         untrusted = PemIdentity.make(folder, "untrusted");
         ensemble = PemIdentity.make(folder, "ensemble");
-        // ZooKeeper's server reads its key and trust stores only from these properties. The client under test must not
-        // use them.
-        property("zookeeper.serverCnxnFactory", NettyServerCnxnFactory.class.getName());
-        property("zookeeper.ssl.keyStore.location", ensemble.keyStore().toString());
-        property("zookeeper.ssl.keyStore.type", "PEM");
-        property("zookeeper.ssl.trustStore.location", process.certificate().toString());
-        property("zookeeper.ssl.trustStore.type", "PEM");
-        property("zookeeper.authProvider.x509", X509AuthenticationProvider.class.getName());
-        // ZooKeeper loads its auth providers once in a JVM, perhaps for an earlier test's server.
-        ProviderRegistry.reset();
-        Path data = Files.createDirectory(folder.resolve("data"));
-        server = ServerCnxnFactory.createFactory();
-        server.configure(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 10, -1, true);
-        server.startup(new ZooKeeperServer(data.toFile(), data.toFile(), 2000));
+        server = new TlsZooKeeper(folder.resolve("data"), ensemble.keyStore(), process.certificate());
     }
 
     @AfterAll
     static void stop() {
-        server.shutdown();
-        BEFORE.forEach((name, value) -> {
-            if (value.isEmpty()) {
-                System.clearProperty(name);
-            } else {
-                System.setProperty(name, value);
-            }
-        });
-        ProviderRegistry.reset();
+        server.close();
     }
 
     @Test
@@ -125,7 +94,7 @@ final class ZooKeeperTlsTest {
     /** A busy machine needs longer for its first handshake than the short session of the refused clients. */
     private static ZooKeeperSettings rightSettings() {
         return new ZooKeeperSettings(
-                List.of(new Endpoint("localhost", server.getLocalPort())),
+                List.of(server.endpoint()),
                 Duration.ofSeconds(30),
                 Optional.of(process.keyStore()),
                 Optional.of(ensemble.certificate()));
@@ -140,10 +109,7 @@ final class ZooKeeperTlsTest {
     @Tag("slow")
     void plainTextIsNotServed() throws Exception {
         assertNotServed(new ZooKeeperSettings(
-                List.of(new Endpoint("localhost", server.getLocalPort())),
-                Duration.ofSeconds(2),
-                Optional.empty(),
-                Optional.empty()));
+                List.of(server.endpoint()), Duration.ofSeconds(2), Optional.empty(), Optional.empty()));
     }
 
     @Test
@@ -184,14 +150,6 @@ final class ZooKeeperTlsTest {
 
     private static ZooKeeperSettings settings(Path keyStore, Path trustStore) {
         return new ZooKeeperSettings(
-                List.of(new Endpoint("localhost", server.getLocalPort())),
-                Duration.ofSeconds(2),
-                Optional.of(keyStore),
-                Optional.of(trustStore));
-    }
-
-    private static void property(String name, String value) {
-        BEFORE.put(name, System.getProperty(name, ""));
-        System.setProperty(name, value);
+                List.of(server.endpoint()), Duration.ofSeconds(2), Optional.of(keyStore), Optional.of(trustStore));
     }
 }
