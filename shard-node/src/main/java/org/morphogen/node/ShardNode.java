@@ -266,7 +266,7 @@ public final class ShardNode implements AutoCloseable {
     }
 
     private void register(MemoryBudget budget) {
-        CuratorFramework zooKeeper = parts.add(ZooKeeperConnection.open(settings.zookeeper()));
+        CuratorFramework zooKeeper = parts.add(ZooKeeperConnection.open(settings.zookeeper(), settings.party()));
         connected = zooKeeper.getZookeeperClient()::isConnected;
         NodeRegistration registration = new NodeRegistration(
                 settings.nodeId(), settings.advertise().orElse(endpoint).toString(), budget.limitBytes());
