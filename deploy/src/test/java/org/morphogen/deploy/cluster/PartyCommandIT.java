@@ -37,12 +37,14 @@ import org.morphogen.fixture.SmallDisk;
 import org.morphogen.fixture.Tier;
 import org.morphogen.party.process.ChildProcess;
 import org.morphogen.party.process.FreePorts;
+import org.morphogen.party.settings.PrivatePorts;
 import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.Replica;
 import org.morphogen.runtime.cli.ExitCode;
 import org.morphogen.runtime.disk.WorkFolder;
 import org.morphogen.runtime.lifecycle.ClosingStack;
 import org.morphogen.transport.Endpoint;
+import org.morphogen.transport.TlsSettings;
 
 /** Runs {@code morphogen party} on loopback, with a real geth whose state is exported as the manual says. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
@@ -107,6 +109,7 @@ class PartyCommandIT {
         assertThat(Launched.inJvm("admin", "--coordinator=" + a.listen(), "generations")
                         .code())
                 .isEqualTo(ExitCode.FAILED);
+        OtherUser.play(a);
         if (!Tier.IS_LONG) {
             return;
         }
@@ -243,6 +246,10 @@ class PartyCommandIT {
                 server("node", "--config=" + Files.writeString(settings.resolve("node-b.yaml"), mistaken));
         party.awaitLine("SERVING");
         assertThat(party.admin("nodes", "--wait=2", "--timeout=120").code()).isZero();
+        assertThat(new PrivatePortCalls(
+                                "127.0.0.1", new PrivatePorts(party.listen().port() + 1), TlsSettings.NONE)
+                        .outcomes())
+                .isEqualTo(PrivatePortCalls.REFUSALS);
         Launched drain = party.admin("drain", "node-a");
         assertThat(drain.code()).as(drain.err()).isZero();
         await().atMost(PartyService.TIMEOUT)

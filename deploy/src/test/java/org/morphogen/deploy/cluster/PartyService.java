@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.morphogen.coordinator.admin.cli.admin.AdminClient;
+import org.morphogen.coordinator.admin.cli.admin.AdminSettings;
 import org.morphogen.deploy.TestLauncher;
 import org.morphogen.deploy.launch.Launched;
 import org.morphogen.failure.MorphogenException;
@@ -19,8 +20,8 @@ import org.morphogen.party.process.ChildProcess;
 import org.morphogen.party.process.FreePorts;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.StatusRequest;
+import org.morphogen.settings.SettingsFile;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.TlsSettings;
 
 /** One {@code morphogen party} on loopback, which a test starts, kills and starts again. */
 final class PartyService implements AutoCloseable {
@@ -125,7 +126,8 @@ final class PartyService implements AutoCloseable {
         try {
             return new AdminClient(
                             List.of(new Endpoint(listen.host(), listen.port() + 1)),
-                            TlsSettings.NONE,
+                            SettingsFile.load(file("admin.yaml"), AdminSettings.class)
+                                    .tls(),
                             Duration.ofSeconds(10))
                     .ask(party -> party.status(StatusRequest.getDefaultInstance()));
         } catch (MorphogenException _) {

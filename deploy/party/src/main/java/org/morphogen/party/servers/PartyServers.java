@@ -84,11 +84,18 @@ public final class PartyServers implements LocalServers {
     private void startZooKeeper() throws IOException, InterruptedException {
         Endpoint listen = ports.of(PrivatePorts.Port.ZOOKEEPER);
         String data = "--data=" + folder.zooKeeper();
+        String password = "--password-file=" + folder.memberFiles().zooKeeperPassword();
         if (!member.isOpen()) {
-            keepRunning(LivenessProbe.ofZooKeeper(listen), () -> {}, ZOOKEEPER, data, "--listen=" + listen);
+            keepRunning(LivenessProbe.ofZooKeeper(listen), () -> {}, ZOOKEEPER, data, password, "--listen=" + listen);
         } else if (!running.containsKey(ZOOKEEPER)) {
             prepareZooKeeper();
-            keepRunning(LivenessProbe.ofEnsembleServer(listen), this::prepareZooKeeper, ZOOKEEPER, data, "--ensemble");
+            keepRunning(
+                    LivenessProbe.ofEnsembleServer(listen),
+                    this::prepareZooKeeper,
+                    ZOOKEEPER,
+                    data,
+                    password,
+                    "--ensemble");
         }
     }
 

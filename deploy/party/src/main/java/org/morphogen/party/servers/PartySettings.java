@@ -54,11 +54,18 @@ public record PartySettings(
 
     /** Derives the settings for servers on loopback. */
     public PartySettings(PartyOptions options, PartyFolder folder, int party, Capacity capacity) {
-        this(options, folder, party, capacity, options.onLoopback(), TlsSettings.NONE);
+        this(
+                options,
+                folder,
+                party,
+                capacity,
+                options.onLoopback(),
+                TlsSettings.withToken(folder.memberFiles().adminToken()));
     }
 
     /** Writes coordinator.yaml and node.yaml; fails with SETTINGS_INVALID if a server would refuse its file. */
     public void write(Path directory, String comment) throws IOException {
+        folder.makeLocalSecrets();
         ObjectNode node = node();
         Map<String, ObjectNode> servers = Map.of(COORDINATOR, coordinator(), NODE, node);
         for (String setting : options.settings()) {
@@ -146,6 +153,7 @@ public record PartySettings(
         putTlsFile(settings, "certificate", tls.certificate());
         putTlsFile(settings, "privateKey", tls.privateKey());
         putTlsFile(settings, "trusted", tls.trusted());
+        putTlsFile(settings, "tokenFile", tls.tokenFile());
     }
 
     private static void putTlsFile(ObjectNode settings, String key, Optional<Path> file) {
@@ -217,7 +225,12 @@ public record PartySettings(
         }
         putTls(settings, tls);
         putTlsFile(settings, "members", tls.members());
-        settings.putObject("zookeeper").putArray("servers").add(at(Port.ZOOKEEPER));
+        settings.putObject("zookeeper")
+                .put(
+                        "sessionPasswordFile",
+                        folder.memberFiles().zooKeeperPassword().toString())
+                .putArray("servers")
+                .add(at(Port.ZOOKEEPER));
         behindIngress(settings.putObject("clients"), clients);
         behindIngress(settings.putObject("web"), web);
         return settings;

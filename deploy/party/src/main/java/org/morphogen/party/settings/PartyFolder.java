@@ -7,15 +7,20 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.io.MoreFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.commons.io.FileUtils;
@@ -40,6 +45,7 @@ public record PartyFolder(Path root) {
     private static final long MIN_FREE_BYTES = 8 << 20;
 
     private static final int TOKEN_BYTES = 32;
+    private static final Pattern SECRET = Pattern.compile("[0-9a-f]{" + 2 * TOKEN_BYTES + "}\n");
     private static final ObjectMapper JSON = new ObjectMapper()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
@@ -53,7 +59,11 @@ public record PartyFolder(Path root) {
         if (!exists()) {
             requireUnused();
         }
-        Files.createDirectories(root);
+        // A folder that existed before keeps its rights, since other programs may have their files in it.
+        if (Files.notExists(root)) {
+            Files.createDirectories(root);
+            shutOutOthers(root);
+        }
         WriteLock lock;
         try {
             lock = WriteLock.take(root.resolve("party.lock"), root);
@@ -74,11 +84,40 @@ public record PartyFolder(Path root) {
             DurableFile.move(joinToken(), root.resolve("join-token.damaged"));
         }
         if (!Files.exists(joinToken())) {
-            byte[] token = new byte[TOKEN_BYTES];
-            new SecureRandom().nextBytes(token);
-            DurableFile.writePrivate(joinToken(), HexFormat.of().formatHex(token) + "\n");
+            writeSecret(joinToken());
         }
+        makeLocalSecrets();
+        Stream.of(snapshots(), node(), zooKeeper(), logs(), run()).forEach(PartyFolder::shutOutOthers);
         return lock;
+    }
+
+    /** Makes the token and the password that tell this machine's servers and administrator from its other users, unless they are sound. */
+    public void makeLocalSecrets() throws IOException {
+        for (Path file : List.of(memberFiles().adminToken(), memberFiles().zooKeeperPassword())) {
+            if (Files.notExists(file)
+                    || !SECRET.matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
+                            .matches()) {
+                writeSecret(file);
+            }
+        }
+    }
+
+    private static void writeSecret(Path file) throws IOException {
+        byte[] secret = new byte[TOKEN_BYTES];
+        new SecureRandom().nextBytes(secret);
+        DurableFile.writePrivate(file, HexFormat.of().formatHex(secret) + "\n");
+    }
+
+    /** Takes all rights from other users, and the right to write from the group. */
+    private static void shutOutOthers(Path folder) {
+        try {
+            Set<PosixFilePermission> rights = new HashSet<>(Files.getPosixFilePermissions(folder));
+            if (rights.retainAll(PosixFilePermissions.fromString("rwxr-x---"))) {
+                Files.setPosixFilePermissions(folder, rights);
+            }
+        } catch (IOException _) {
+            // It does not exist yet, or is a volume whose owner has set its rights. Each secret is private by itself.
+        }
     }
 
     /** Whether a party has been begun here. */

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.morphogen.coordinator.upkeep.join.JoinToken;
 import org.morphogen.fixture.Damage;
 import org.morphogen.fixture.FolderArchive;
+import org.morphogen.transport.TokenFile;
 
 class PartyFolderTest {
     @TempDir
@@ -63,6 +65,27 @@ class PartyFolderTest {
         assertThat(folder.snapshotBytes()).isPositive();
         assertThat(List.of(folder.firstSnapshot(), folder.node(), folder.zooKeeper(), folder.paired()))
                 .allSatisfy(path -> assertThat(path).exists());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void itsLocalSecretsArePrivateAndOutliveDamage(Damage damage) throws IOException {
+        PartyFolder folder = new PartyFolder(root);
+        folder.open().close();
+        Path token = folder.memberFiles().adminToken();
+        Path password = folder.memberFiles().zooKeeperPassword();
+        String kept = Files.readString(password);
+        damage.to(token);
+        Files.setPosixFilePermissions(folder.logs(), PosixFilePermissions.fromString("rwxrwxrwx"));
+
+        folder.open().close();
+
+        assertThat(TokenFile.read("", token)).matches("[0-9a-f]{64}");
+        assertThat(password).hasContent(kept);
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(password)))
+                .isEqualTo("rw-------");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(folder.logs())))
+                .isEqualTo("rwxr-x---");
     }
 
     @Test
