@@ -399,13 +399,16 @@ public final class Party implements AutoCloseable {
         settings.writeFurtherNode(directory);
         progress.say("""
                 Wrote the settings. Stop the party, and run these in its place:
-                  morphogen zookeeper --data %2$s --listen %3$s
+                  morphogen zookeeper --data %2$s --listen %3$s --password-file %4$s
                   morphogen coordinator --config %1$s/coordinator.yaml
                   morphogen node --config %1$s/node.yaml
                 and your 'morphogen party' command with --ingress-only %1$s/admin.yaml
                 %1$s/node-b.yaml is for an additional node.\
                 """.formatted(
-                directory.toAbsolutePath(), folder.zooKeeper(), options.ports().of(Port.ZOOKEEPER)));
+                        directory.toAbsolutePath(),
+                        folder.zooKeeper(),
+                        options.ports().of(Port.ZOOKEEPER),
+                        folder.memberFiles().zooKeeperPassword()));
     }
 
     private void runIngress(Path adminSettings) throws IOException, InterruptedException {

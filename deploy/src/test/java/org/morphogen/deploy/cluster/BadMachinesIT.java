@@ -59,6 +59,7 @@ class BadMachinesIT {
             Selection faults = new Selection(folder);
             faults.party().addThird();
             faults.play("hangs", Hangs::play);
+            faults.play("other-user", OtherUser::play);
             faults.play("wrong-node", WrongNode::play);
             faults.play("lying-party", WrongNode::playBesideALyingParty);
             faults.play("rarely-wrong-node", WrongNode::playRarely);

@@ -1,9 +1,12 @@
 package org.morphogen.party.member;
 
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import org.apache.curator.framework.AuthInfo;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryNTimes;
@@ -15,6 +18,7 @@ import org.apache.zookeeper.data.Stat;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.protocol.v1.RosterRecord;
 import org.morphogen.server.zookeeper.ClusterPaths;
+import org.morphogen.server.zookeeper.SessionPassword;
 import org.morphogen.transport.Endpoint;
 
 /** A supervisor's session with the ZooKeeper server on its own machine. Calls fail with UNAVAILABLE. Thread-safe. */
@@ -38,14 +42,16 @@ final class Ensemble implements AutoCloseable {
         T run() throws Exception;
     }
 
-    Ensemble(Endpoint server, String password) {
+    Ensemble(Endpoint server, Path sessionPassword, String password) {
         this.client = CuratorFrameworkFactory.builder()
                 .connectString(server.toString())
                 .ensembleTracker(false)
                 .sessionTimeoutMs(SESSION_MILLIS)
                 .connectionTimeoutMs(CONNECT_MILLIS)
                 .retryPolicy(new RetryNTimes(0, 0))
-                .authorization("digest", ("super:" + password).getBytes(StandardCharsets.UTF_8))
+                .authorization(List.of(
+                        SessionPassword.in(sessionPassword),
+                        new AuthInfo("digest", ("super:" + password).getBytes(StandardCharsets.UTF_8))))
                 .build();
         client.start();
     }

@@ -55,7 +55,7 @@ private long keptNanos = MonotonicClock.SYSTEM.nanos();
         this.self = self;
         this.others = others;
         this.folder = new EnsembleFolder(files.zooKeeper());
-        this.ensemble = new Ensemble(listen, password);
+        this.ensemble = new Ensemble(listen, files.zooKeeperPassword(), password);
         this.policy = EnsemblePolicy.beforeStart(store.current());
     }
 

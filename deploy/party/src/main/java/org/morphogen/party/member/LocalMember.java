@@ -93,7 +93,7 @@ public final class LocalMember implements AutoCloseable {
                 zooKeeper,
                 new RosterStore(files, roster),
                 roster.members().getFirst(),
-                TlsSettings.NONE,
+                TlsSettings.withToken(files.adminToken()),
                 Optional.empty());
     }
 
@@ -183,7 +183,7 @@ public final class LocalMember implements AutoCloseable {
 
     private void publish(Supplier<MachineList> list) {
         String path = new ClusterPaths(roster().record().getParty()).machines(Roster.coordinatorId(self));
-        RosterPublisher publisher = parts.add(new RosterPublisher(zooKeeper, path));
+        RosterPublisher publisher = parts.add(new RosterPublisher(zooKeeper, files.zooKeeperPassword(), path));
         repeat(
                 "roster",
                 () -> publisher.publish(list.get().toBuilder()

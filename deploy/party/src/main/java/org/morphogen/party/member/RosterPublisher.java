@@ -1,11 +1,14 @@
 package org.morphogen.party.member;
 
+import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryNTimes;
 import org.apache.zookeeper.KeeperException;
 import org.morphogen.protocol.v1.MachineList;
+import org.morphogen.server.zookeeper.SessionPassword;
 import org.morphogen.transport.Endpoint;
 
 /** Keeps the roster, without its secrets, in the znode from which this machine's coordinator reads it. For one thread. */
@@ -17,11 +20,12 @@ final class RosterPublisher implements AutoCloseable {
     private final CuratorFramework client;
     private final String path;
 
-    RosterPublisher(Endpoint zooKeeper, String path) {
+    RosterPublisher(Endpoint zooKeeper, Path sessionPassword, String path) {
         this.path = path;
         this.client = CuratorFrameworkFactory.builder()
                 .connectString(zooKeeper.toString())
                 .ensembleTracker(false)
+                .authorization(List.of(SessionPassword.in(sessionPassword)))
                 .dontUseContainerParents()
                 .sessionTimeoutMs(SESSION_MILLIS)
                 .connectionTimeoutMs(CONNECT_MILLIS)
