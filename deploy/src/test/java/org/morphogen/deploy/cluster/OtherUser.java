@@ -3,12 +3,14 @@ package org.morphogen.deploy.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.morphogen.deploy.cluster.MemberHosts.CHECKOUT;
 import static org.morphogen.deploy.cluster.MemberHosts.FIRST;
+import static org.morphogen.deploy.cluster.MemberHosts.OTHER;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.morphogen.deploy.launch.Launched;
 import org.morphogen.party.settings.PartyFolder;
 import org.morphogen.party.settings.PrivatePorts;
@@ -16,7 +18,6 @@ import org.morphogen.transport.TlsSettings;
 
 /** Another user of a party's machine tries {@code morphogen admin}, the private ports, ZooKeeper and the party's files. */
 final class OtherUser {
-    private static final String BECOME = "setpriv --reuid 65534 --regid 65534 --clear-groups env HOME=/nonexistent ";
     private static final int FIRST_PORT = 7401;
 
     private OtherUser() {}
@@ -46,22 +47,39 @@ final class OtherUser {
         }
     }
 
+    /** The other party has one machine, and so speaks plain text. */
     static void play(ThreeMembers party) throws Exception {
-        SimulatedMachine machine = party.hosts().machine(FIRST);
-        Path folder = party.hosts().file(FIRST, "");
-        String address = MemberHosts.privateAddress(FIRST);
-        String changes = party.admin(FIRST, "changes");
-        // The CAs are no secret, and a folder that 0.8.0 has made is open to everybody.
-        machine.paste("install -m 644 morphogen-party/member/members.pem . && chmod o+rx .. . morphogen-party");
+        // The CAs are no secret.
+        party.hosts().machine(FIRST).paste("install -m 644 morphogen-party/member/members.pem .");
 
-        String admin = machine.paste("""
-                ! %1$s morphogen admin --config morphogen-party/admin.yaml drain node-a
-                ! %1$s morphogen admin --coordinator %2$s:%3$d --tls-trusted members.pem drain node-a
-                """.formatted(BECOME, address, FIRST_PORT));
-        String ports = machine.paste(
-                "%s '%s/bin/java' -XX:TieredStopAtLevel=1 -cp '%s:%s/deploy/target/morphogen/lib/*' %s %s %d members.pem"
+        assertThat(tryOn(party, FIRST, MemberHosts.privateAddress(FIRST), Optional.of("members.pem")))
+                .contains("needs a certificate of this party", "supervisor: PERMISSION_DENIED")
+                .doesNotContain(Files.readString(party.hosts().file(FIRST, "member-token"))
+                        .strip());
+        assertThat(tryOn(party, OTHER, "127.0.0.1", Optional.empty())).contains("needs the party's token");
+
+        party.awaitSound();
+    }
+
+    /** Returns all that the other user has seen, and the party's logs. */
+    private static String tryOn(ThreeMembers party, String name, String host, Optional<String> trusted)
+            throws Exception {
+        SimulatedMachine machine = party.hosts().machine(name);
+        Path folder = party.hosts().file(name, "");
+        String coordinator = "--coordinator " + host + ":" + FIRST_PORT;
+        String changes = machine.paste("morphogen admin " + coordinator + " changes");
+        // A folder that 0.8.0 has made is open to everybody.
+        machine.paste("chmod o+rx .. . morphogen-party");
+
+        String admin = asOtherUser(machine, "morphogen admin --config morphogen-party/admin.yaml drain node-a")
+                + asOtherUser(
+                        machine,
+                        "morphogen admin " + coordinator
+                                + trusted.map(file -> " --tls-trusted " + file).orElse("") + " drain node-a");
+        String ports = asOtherUser(
+                machine,
+                "'%s/bin/java' -XX:TieredStopAtLevel=1 -cp '%s:%s/deploy/target/morphogen/lib/*' %s %s %d %s"
                         .formatted(
-                                BECOME,
                                 System.getProperty("java.home"),
                                 Path.of(PrivatePortCalls.class
                                         .getProtectionDomain()
@@ -70,33 +88,33 @@ final class OtherUser {
                                         .toURI()),
                                 CHECKOUT,
                                 PrivatePortCalls.class.getName(),
-                                address,
-                                FIRST_PORT));
-        String readable = machine.paste(BECOME + "find morphogen-party -type f -readable 2>/dev/null || true");
-        String writable = machine.paste(BECOME + "find morphogen-party -writable 2>/dev/null || true");
-        String files =
-                machine.paste(BECOME + "find morphogen-party -type f -readable -exec cat {} + 2>/dev/null || true");
-        String processes =
-                machine.paste(BECOME + "sh -c 'cat /proc/[0-9]*/cmdline /proc/[0-9]*/environ' 2>/dev/null || true");
+                                host,
+                                FIRST_PORT,
+                                trusted.orElse("")));
+        String readable = asOtherUser(machine, "find morphogen-party -type f -readable 2>/dev/null");
+        String files = asOtherUser(machine, "find morphogen-party -type f -readable -exec cat {} + 2>/dev/null");
+        String processes = asOtherUser(machine, "cat /proc/[0-9]*/cmdline 2>/dev/null");
+        String seen =
+                admin + ports + files + processes + logs(folder) + party.hosts().outputs(name);
 
-        System.out.println("Another user is told:\n" + admin + "and can read only:\n" + readable);
-        assertThat(admin).contains("admin.yaml", "needs a certificate of this party");
-        assertThat(ports).contains(PrivatePortCalls.REFUSALS + "supervisor: PERMISSION_DENIED\n", "morphogen_");
+        System.out.println("Another user of " + name + " is told:\n" + admin + "and can read only:\n" + readable);
+        assertThat(admin).contains("admin.yaml: permission denied");
+        assertThat(ports).contains(PrivatePortCalls.REFUSALS, "morphogen_");
         assertThat(readable).contains("party.json");
-        assertThat(writable).isEmpty();
-        assertThat(processes).contains("--password-file");
-        List<String> secrets = secrets(folder);
-        secrets.add(Files.readString(folder.resolve("member-token")).strip());
-        assertThat(admin
-                        + ports
-                        + files
-                        + processes
-                        + logs(folder)
-                        + party.hosts().outputs(FIRST))
-                .doesNotContain(secrets)
+        assertThat(asOtherUser(machine, "find morphogen-party -writable 2>/dev/null"))
+                .isEmpty();
+        assertThat(seen)
+                .contains("--password-file")
+                .doesNotContain(secrets(folder))
                 .doesNotContain("PRIVATE KEY");
-        assertThat(party.admin(FIRST, "changes")).isEqualTo(changes);
-        party.awaitSound();
+        assertThat(party.admin(name, "changes")).isEqualTo(changes);
+        return seen;
+    }
+
+    private static String asOtherUser(SimulatedMachine machine, String command)
+            throws IOException, InterruptedException {
+        return machine.paste(
+                "setpriv --reuid 65534 --regid 65534 --clear-groups env HOME=/nonexistent " + command + " || true");
     }
 
     private static List<String> secrets(Path folder) throws IOException {

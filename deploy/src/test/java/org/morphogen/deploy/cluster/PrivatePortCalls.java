@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs;
@@ -49,9 +50,12 @@ record PrivatePortCalls(String host, PrivatePorts ports, TlsSettings tls) {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    /** Takes a member's address, its first private port, and the file with the members' CAs. */
+    /** Takes a party's address, its first private port, and for a member the file with the members' CAs. */
     static void main(String[] arguments) throws Exception {
-        TlsSettings tls = new TlsSettings(Optional.empty(), Optional.empty(), Optional.of(Path.of(arguments[2])));
+        TlsSettings tls = new TlsSettings(
+                Optional.empty(),
+                Optional.empty(),
+                Stream.of(arguments).skip(2).map(Path::of).findFirst());
         PrivatePortCalls calls =
                 new PrivatePortCalls(arguments[0], new PrivatePorts(Integer.parseInt(arguments[1])), tls);
         System.out.println(calls.outcomes() + calls.pages());
