@@ -136,6 +136,11 @@ record PrivatePortCalls(String host, PrivatePorts ports, TlsSettings tls) {
             return "done";
         } catch (KeeperException.AuthFailedException | KeeperException.SessionClosedRequireAuthException _) {
             return "refused";
+        } catch (KeeperException.ConnectionLossException e) {
+            // After a wrong password the server reads no further, so its reset may overtake its answer.
+            return scheme.equals(Optional.of(SessionPassword.SCHEME))
+                    ? "refused"
+                    : e.code().name();
         } catch (KeeperException e) {
             return e.code().name();
         } finally {
