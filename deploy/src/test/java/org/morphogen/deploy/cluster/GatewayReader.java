@@ -1,5 +1,8 @@
 package org.morphogen.deploy.cluster;
 
+import java.nio.file.Files;
+import java.util.regex.Pattern;
+import java.net.URL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -31,6 +34,7 @@ final class GatewayReader {
     private static final URI URL = URI.create("http://127.0.0.1:8545");
 
     private final PaymentChain chain;
+private final Path log;
     private final HttpClient http = HttpClient.newHttpClient();
     private final Queue<Long> answers = new ConcurrentLinkedQueue<>();
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
@@ -39,7 +43,7 @@ final class GatewayReader {
     /** Starts both; they end with the network. */
     GatewayReader(Path folder, List<String> command, PaymentChain chain) throws IOException {
         this.chain = chain;
-        Path log = folder.resolve("gateway.log");
+        log = folder.resolve("gateway.log");
         new SimulatedMachine.Service(ClosedNetwork.start(log, command), log).awaitOutput("Answers rest on");
         var _ = PeriodicTask.start("wallet", MonotonicClock.SYSTEM, Duration.ofMillis(500), this::read);
     }
@@ -74,7 +78,14 @@ final class GatewayReader {
         return time.elapsed().toSeconds();
     }
 
-    /** Returns the reads that have failed since the last call. */
+    /** Presses the dashboard's button that ends a back-off. */
+void resume() throws IOException, InterruptedException {
+URI dashboard = URI.create(Pattern.compile("Dashboard .*: (http\\S+)").matcher(Files.readString(log)).results().findFirst().orElseThrow().group(1));
+HttpRequest request = HttpRequest.newBuilder(dashboard).header("origin", "http://" + dashboard.getAuthority()).POST(HttpRequest.BodyPublishers.noBody()).build();
+assertThat(http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode()).isLessThan(400);
+}
+
+/** Returns the reads that have failed since the last call. */
     List<String> takeFailures() {
         return Stream.generate(failures::poll).takeWhile(Objects::nonNull).toList();
     }

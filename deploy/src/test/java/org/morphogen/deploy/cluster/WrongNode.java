@@ -93,6 +93,7 @@ final class WrongNode {
         });
         System.out.println(label + ": " + node + " was shut out after " + time);
         party.readers().resume();
+party.wallet().resume();
     }
 
     private List<String> notified() {
@@ -103,7 +104,8 @@ final class WrongNode {
 
     private void readmit() throws Exception {
         flips.set(Fault.NONE);
-        assertThat(admin(FIRST, "readmit " + node).required("faulty")).isEmpty();
+party.wallet().resume();
+assertThat(admin(FIRST, "readmit " + node).required("faulty")).isEmpty();
         party.awaitSound();
     }
 
