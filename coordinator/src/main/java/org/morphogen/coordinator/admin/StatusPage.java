@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.morphogen.server.web.LivePage;
 import org.morphogen.coordinator.health.condition.RecentBlocks;
 import org.morphogen.coordinator.health.condition.RecentBlocks.TakenBlock;
 import org.morphogen.protocol.v1.CoordinatorInfo;

@@ -7,7 +7,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Map;
-import org.morphogen.coordinator.admin.LivePage;
+import org.morphogen.server.web.LivePage;
 
 /** An answer of the ingress itself. */
 record Page(HttpResponseStatus status, String mediaType, String text) {

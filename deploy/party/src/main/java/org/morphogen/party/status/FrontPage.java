@@ -3,7 +3,7 @@ package org.morphogen.party.status;
 import com.google.common.html.HtmlEscapers;
 import java.time.Instant;
 import java.util.Optional;
-import org.morphogen.coordinator.admin.LivePage;
+import org.morphogen.server.web.LivePage;
 
 /**
  * What a party tells everybody at its public port.

@@ -99,6 +99,8 @@ final class RolesTest {
             Member/MakeToken        -        -       -       -      -      -    -           x
             Member/Remove           -        -       -       -      -      -    -           x
             Member/Refound          -        -       -       -      -      -    -           x
+            Member/VoidTokens       -        -       -       -      -      -    -           x
+            Member/Suspend          -        -       -       -      -      -    -           x
             NodeControl/HoldRound   -        -       -       -      -      -    x           -
             NodeControl/PutPublication -      -       -       -      -      -    x           -
             NodeControl/GetPublication -      -       -       -      -      -    x           -

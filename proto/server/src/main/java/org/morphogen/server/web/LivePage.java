@@ -1,4 +1,4 @@
-package org.morphogen.coordinator.admin;
+package org.morphogen.server.web;
 
 import com.google.common.io.Resources;
 import java.io.IOException;
