@@ -11,7 +11,6 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -51,7 +50,7 @@ public final class HeldGenerations implements AutoCloseable {
     private final int party;
     private final DataDirectory directory;
     private final LoadingSettings settings;
-    private final LongAdder wrongChunks = new LongAdder();
+    private final MemoryFaults memoryFaults = new MemoryFaults();
     private final Supplier<Optional<String>> fault;
     private final TermFence term;
     private final OwnCluster cluster;
@@ -286,18 +285,22 @@ public final class HeldGenerations implements AutoCloseable {
      * Starts to take a chunk's rows anew from others, because they are wrong in memory and perhaps on disk. Returns
      * false if the node does not hold the chunk. Fails with STALE_TERM or REQUEST_INVALID.
      *
-     * @param onlyIfDamaged first check the seals of all rows, which takes seconds; if they are right, return false
+     * @param onlyIfDamaged return false if the seals of all rows are right; checking them takes seconds
      */
     public boolean renew(long callersTerm, int ofParty, long ofGeneration, ChunkId id, boolean onlyIfDamaged) {
         requireLeader(callersTerm, ofParty);
         Optional<HeldGeneration> held = find(ofGeneration);
         Optional<LiveChunk> chunk = held.flatMap(holding -> holding.chunk(id));
-        if (chunk.isEmpty() || (onlyIfDamaged && hasRightSeals(held.get(), chunk.get()))) {
+        if (chunk.isEmpty()) {
+            return false;
+        }
+        boolean hasRightSeals = hasRightSeals(held.get(), chunk.get());
+        if (onlyIfDamaged && hasRightSeals) {
             return false;
         }
         LOG.error(
                 "Generation {}: chunk {} is corrupt and will be fetched again. Check this machine.", ofGeneration, id);
-        countWrongRows();
+        memoryFaults.renewed(ofGeneration, chunk.get(), hasRightSeals);
         reload(held.get(), () -> held.get().discard(chunk.get()));
         return true;
     }
@@ -432,13 +435,13 @@ public final class HeldGenerations implements AutoCloseable {
         return settings.epochs().written();
     }
 
-    /** Returns how many repairs have shown that this node alone had wrong rows in memory. */
+    /** Returns in how many accidents this node's own memory has changed rows. */
     public long wrongChunks() {
-        return wrongChunks.sum();
+        return memoryFaults.count();
     }
 
-    void countWrongRows() {
-        wrongChunks.increment();
+    MemoryFaults memoryFaults() {
+        return memoryFaults;
     }
 
     void countDamage() {

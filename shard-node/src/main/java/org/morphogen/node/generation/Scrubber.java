@@ -2,10 +2,8 @@ package org.morphogen.node.generation;
 
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.morphogen.node.epoch.EpochStore;
 import org.morphogen.node.epoch.LiveChunk;
@@ -32,11 +30,6 @@ public final class Scrubber implements AutoCloseable {
     /** When each generation's files were read last, on the clock of {@link System#nanoTime}. */
     private final Map<Long, Long> readNanos = new HashMap<>();
 
-    /** Chunks that had a wrong row when they were checked last. */
-    private final Set<HeldChunk> suspects = new HashSet<>();
-
-    private record HeldChunk(long generation, ChunkId chunk) {}
-
     private final Thread thread =
             Thread.ofPlatform().name("check-rows").daemon().unstarted(this::run);
 
@@ -61,15 +54,15 @@ public final class Scrubber implements AutoCloseable {
     private void run() {
         try {
             while (true) {
+                long faultsBefore = generations.memoryFaults().count();
                 for (long generation : generations.numbers()) {
                     Optional<HeldGeneration> held = generations.find(generation);
                     if (held.isPresent()) {
-                        checkAll(held.get());
+                        checkAll(held.get(), faultsBefore);
                     }
                 }
                 readNanos.keySet().removeIf(read -> generations.find(read).isEmpty());
-                suspects.removeIf(
-                        suspect -> generations.find(suspect.generation()).isEmpty());
+                generations.memoryFaults().retain(generations.numbers());
                 TimeUnit.MILLISECONDS.sleep(IDLE_MILLIS);
             }
         } catch (InterruptedException e) {
@@ -77,7 +70,7 @@ public final class Scrubber implements AutoCloseable {
         }
     }
 
-    private void checkAll(HeldGeneration held) throws InterruptedException {
+    private void checkAll(HeldGeneration held, long faultsBefore) throws InterruptedException {
         long now = System.nanoTime();
         // Loading has read the files, so the first check is due after a whole period.
         boolean withFiles = now - readNanos.computeIfAbsent(held.assignment().generation(), _ -> now)
@@ -89,7 +82,7 @@ public final class Scrubber implements AutoCloseable {
         for (ChunkId id : held.loaded()) {
             Optional<LiveChunk> chunk = held.chunk(id);
             if (chunk.isPresent()) {
-                check(held, chunk.get());
+                check(held, chunk.get(), faultsBefore);
                 if (withFiles) {
                     checkFile(held, id);
                 }
@@ -97,23 +90,25 @@ public final class Scrubber implements AutoCloseable {
         }
     }
 
-    private void check(HeldGeneration held, LiveChunk chunk) throws InterruptedException {
-        HeldChunk name = new HeldChunk(held.assignment().generation(), chunk.id());
+    /** @param faultsBefore the count of {@link MemoryFaults} when this pass over all chunks began */
+    void check(HeldGeneration held, LiveChunk chunk, long faultsBefore) throws InterruptedException {
+        boolean isRight;
         try {
-            if (SealCheck.isRight(held, chunk, bytesPerSecond)) {
-                // Rows that are wrong on disk too may have come so from the leader or from another node.
-                if (suspects.remove(name)) {
-                    generations.countWrongRows();
-                }
-                held.clearProblem("rows of chunk " + chunk.id());
-                return;
-            }
+            isRight = SealCheck.isRight(held, chunk, bytesPerSecond);
         } catch (RuntimeException e) {
             // The chunk may have been dropped meanwhile, and a failing engine reports itself.
             LOG.debug("Chunk {} could not be checked", chunk.id(), e);
             return;
         }
-        if (suspects.add(name)) {
+        if (!held.chunk(chunk.id()).equals(Optional.of(chunk))) {
+            // It was released during the check, which therefore shows nothing.
+            return;
+        }
+        long generation = held.assignment().generation();
+        if (isRight) {
+            generations.memoryFaults().foundSound(generation, chunk, faultsBefore);
+            held.clearProblem("rows of chunk " + chunk.id());
+        } else if (generations.memoryFaults().foundWrong(generation, chunk, faultsBefore)) {
             LOG.error(
                     "Generation {}: a row of chunk {} in memory is corrupt. Reloading the chunk from disk. Check this"
                             + " machine's memory if it happens again.",

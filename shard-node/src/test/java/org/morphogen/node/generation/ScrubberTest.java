@@ -128,6 +128,61 @@ final class ScrubberTest {
         }
     }
 
+    @Test
+    @Tag("slow")
+    void oneAccidentCountsOnceAndRowsThatCameWrongNever() throws Exception {
+        SplittableRandom random = new SplittableRandom(Seeds.seed());
+        SyntheticSnapshot snapshot =
+                SyntheticSnapshot.make(folder.resolve("snapshot"), 1, new TableSpec("accounts", 64, 3, 1024, 256));
+        try (SnapshotServer server = new SnapshotServer(snapshot.folder());
+                Holder node = new Holder(0, folder.resolve("node"), 64 << 20);
+                Scrubber scrubber = new Scrubber(node.generations(), new ByteSize(1 << 30))) {
+            HeldGenerations generations = node.generations();
+            generations.hold(1, snapshot.assignment(0, 1, server.endpoint()));
+            node.awaitComplete(1);
+            HeldGeneration held = generations.find(1).orElseThrow();
+            ChunkId first = snapshot.chunkIds().getFirst();
+
+            // The audit finds the row before the scrubber has seen the chunk.
+            flipBit(held.chunk(first).orElseThrow(), random);
+            renew(node, first);
+            pass(scrubber, node);
+            assertThat(generations.wrongChunks()).as("never seen sound").isZero();
+
+            // The row is as wrong after a reload, as when it is on disk.
+            for (int load = 0; load < 2; load++) {
+                flipBit(held.chunk(first).orElseThrow(), random);
+                pass(scrubber, node);
+            }
+            renew(node, first);
+            pass(scrubber, node);
+            assertThat(generations.wrongChunks()).as("wrong on disk too").isZero();
+
+            for (int accident = 1; accident <= 2; accident++) {
+                snapshot.chunkIds().forEach(id -> flipBit(held.chunk(id).orElseThrow(), random));
+                renew(node, first);
+                assertThat(generations.wrongChunks()).isEqualTo(accident);
+                pass(scrubber, node);
+                pass(scrubber, node);
+                assertThat(generations.wrongChunks()).isEqualTo(accident);
+            }
+        }
+    }
+
+    private static void renew(Holder node, ChunkId chunk) {
+        assertThat(node.generations().renew(1, 0, 1, chunk, true)).isTrue();
+        node.awaitComplete(1);
+    }
+
+    private static void pass(Scrubber scrubber, Holder node) throws InterruptedException {
+        HeldGeneration held = node.generations().find(1).orElseThrow();
+        long faultsBefore = node.generations().wrongChunks();
+        for (ChunkId id : held.loaded()) {
+            scrubber.check(held, held.chunk(id).orElseThrow(), faultsBefore);
+        }
+        node.awaitComplete(1);
+    }
+
     private static void flipBit(LiveChunk chunk, SplittableRandom random) {
         try (ChunkLease lease = chunk.lease().orElseThrow()) {
             byte[] rows = new byte[(int) chunk.bytes()];
