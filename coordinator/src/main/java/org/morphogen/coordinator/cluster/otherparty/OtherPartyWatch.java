@@ -63,6 +63,7 @@ public final class OtherPartyWatch {
     private final PartyDialer dialer;
     private final Duration timeout;
     private final MonotonicClock clock;
+    private final HostEcho echo = new HostEcho();
     private volatile Answer last;
     private volatile OtherPartyReach reach;
     /** The view of each coordinator that answered when it was last asked. */
@@ -151,13 +152,10 @@ public final class OtherPartyWatch {
         return polled.stream().filter(host -> !unreachable.contains(host)).toList();
     }
 
-    /** Repeats the other party's list of coordinators in this party's view. A wallet stores it only if both state it. */
+    /** Repeats the other party's list of coordinators in this party's view, as far as {@link HostEcho} allows. */
     public void state(ClusterView.Builder own) {
         if (view() instanceof OtherPartyView.Known(ClusterView view)) {
-            OtherHosts.wellFormed(view.getCoordinatorsList())
-                    .forEach(host -> own.addOtherCoordinators(host.toString()));
-            OtherHosts.wellFormed(view.getWebCoordinatorsList())
-                    .forEach(host -> own.addOtherWebCoordinators(host.toString()));
+            echo.state(view, own);
         }
     }
 
@@ -293,6 +291,8 @@ public final class OtherPartyWatch {
                 .max(Comparator.comparing((ClusterView one) -> !one.getZookeeperAway())
                         .thenComparingLong(ClusterView::getVersion))
                 .orElse(view);
+        // Every coordinator counts the changes, so a new leader knows them.
+        echo.hear(best, clock.nanos());
         last = new Answer(Optional.of(best), clock.nanos(), "");
         hosts.ifPresent(known -> known.list(best.getCoordinatorsList()));
     }

@@ -1,0 +1,57 @@
+package org.morphogen.coordinator.cluster.otherparty;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import org.morphogen.protocol.v1.ClusterView;
+import org.morphogen.transport.Endpoint;
+
+/**
+ * Decides which list of the other party's coordinators this party repeats. A wallet stores a list that both parties state, so a
+ * party whose every list was repeated could mark each wallet with one of its own. Thread-safe.
+ */
+final class HostEcho {
+    /** Enough for a party that grows to three machines, loses one, and replaces it. */
+    static final int MAX_CHANGES = 4;
+
+    static final Duration PERIOD = Duration.ofDays(1);
+
+    private final Deque<Long> changedNanos = new ArrayDeque<>();
+    private Hosts accepted = Hosts.NONE;
+
+    private record Hosts(List<String> coordinators, List<String> webCoordinators) {
+        static final Hosts NONE = new Hosts(List.of(), List.of());
+
+        static Hosts of(ClusterView view) {
+            return new Hosts(sorted(view.getCoordinatorsList()), sorted(view.getWebCoordinatorsList()));
+        }
+
+        private static List<String> sorted(List<String> addresses) {
+            return OtherHosts.wellFormed(addresses).stream()
+                    .map(Endpoint::toString)
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    /** Accepts the list of the other party's view, unless it has changed too often. */
+    synchronized void hear(ClusterView other, long nanos) {
+        Hosts stated = Hosts.of(other);
+        changedNanos.removeIf(changed -> nanos - changed >= PERIOD.toNanos());
+        if (stated.equals(Hosts.NONE) || stated.equals(accepted) || changedNanos.size() >= MAX_CHANGES) {
+            return;
+        }
+        if (!accepted.equals(Hosts.NONE)) {
+            changedNanos.add(nanos);
+        }
+        accepted = stated;
+    }
+
+    /** Repeats the list of the other party's view in this party's, if it is the accepted one. */
+    synchronized void state(ClusterView other, ClusterView.Builder own) {
+        if (Hosts.of(other).equals(accepted)) {
+            own.addAllOtherCoordinators(accepted.coordinators()).addAllOtherWebCoordinators(accepted.webCoordinators());
+        }
+    }
+}
