@@ -99,6 +99,12 @@ record MachineReport(Observation party) {
             return kept + "It stops following the chain without " + String.join(" or ", feeding)
                     + ", which runs the only execution client of other machines. Give those another --ethereum-node.";
         }
+        List<String> faulty =
+                active.stream().filter(party::isFaulty).map(Member::getName).toList();
+        if (!faulty.isEmpty()) {
+            return kept + "A further loss may stop it while a node answers wrongly. Mend or replace "
+                    + String.join(" and ", faulty) + ".";
+        }
         return kept
                 + risk
                 + when

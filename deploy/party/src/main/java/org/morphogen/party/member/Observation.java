@@ -10,6 +10,7 @@ import org.morphogen.protocol.v1.Greeting;
 import org.morphogen.protocol.v1.Member;
 import org.morphogen.protocol.v1.NodeInfo;
 import org.morphogen.protocol.v1.PartyStatus;
+import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.Replica;
 import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.protocol.v1.Shard;
@@ -49,6 +50,14 @@ record Observation(
         return nodes.stream()
                 .filter(node -> node.getNodeId().equals(Roster.nodeId(machine)))
                 .findFirst();
+    }
+
+    /** Whether a machine's node answers wrongly. If it cannot be shut out, its replicas are still ready. */
+    boolean isFaulty(Member machine) {
+        return status.stream()
+                .flatMap(now -> now.getCondition().getProblemsList().stream())
+                .anyMatch(problem -> problem.getKind() == Problem.Kind.NODE_SHUT_OUT
+                        && problem.getSubject().equals(Roster.nodeId(machine)));
     }
 
     boolean hasWantedLayout() {

@@ -17,6 +17,7 @@ import org.morphogen.protocol.v1.MachineList;
 import org.morphogen.protocol.v1.Member;
 import org.morphogen.protocol.v1.NodeInfo;
 import org.morphogen.protocol.v1.PartyStatus;
+import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.Shard;
 
 class RemovalsTest {
@@ -27,6 +28,7 @@ class RemovalsTest {
     private EnsembleLayout layout = EnsembleLayout.wantedBy(roster);
     private List<String> holders = List.of("node-a");
     private List<String> earlierHolders = List.of();
+    private List<String> faulty = List.of();
     private NodeInfo.State firstNode = NodeInfo.State.DRAINING;
 
     @BeforeEach
@@ -117,6 +119,18 @@ class RemovalsTest {
         assertThat(list.getSurvives()).contains("a further loss may stop it", "Once all machines");
         assertThat(list.getReplicas()).isEqualTo(2);
         assertThat(list.getMachines(2).getState()).isEqualTo(MachineInfo.State.AWAY);
+    }
+
+    @Test
+    void thePartyClaimsNothingWhileANodeIsFaulty() {
+        greetings.replaceAll((_, one) -> one.toBuilder().setHasSnapshot(true).build());
+        holders = List.of("node-a", "node-b");
+        for (String node : List.of("node-a", "node-c")) {
+            faulty = List.of(node);
+            assertThat(new MachineReport(observation()).list().getSurvives())
+                    .contains("a node answers wrongly")
+                    .doesNotContain("survive");
+        }
     }
 
     @Test
@@ -223,6 +237,10 @@ class RemovalsTest {
         PartyStatus.Builder status = PartyStatus.newBuilder().setLeaderId("coordinator-b");
         Shard.Builder shard = status.getViewBuilder().getServingBuilder().addShardsBuilder();
         holders.forEach(id -> shard.addReplicasBuilder().setNodeId(id).setReady(true));
+        faulty.forEach(id -> status.getConditionBuilder()
+                .addProblemsBuilder()
+                .setKind(Problem.Kind.NODE_SHUT_OUT)
+                .setSubject(id));
         if (!earlierHolders.isEmpty()) {
             Shard.Builder earlier =
                     status.getViewBuilder().addEarlierBuilder().setGeneration(7).addShardsBuilder();
