@@ -88,6 +88,22 @@ class RecurringRepairsTest {
                         .noneMatch(problem -> problem.getKind() == Problem.Kind.REPAIRS_RECUR));
     }
 
+    /** A recovery ends with a publication, which would otherwise lack a node for the second replica. */
+    @Test
+    void aGenerationIsPublishedWithoutANodeThatIsShutOut() {
+        for (int hoursAgo = 3; hoursAgo > 0; hoursAgo--) {
+            repair(nodes.getFirst(), hoursAgo, true);
+        }
+        party.awaitView("c1", view -> ready(view).equals(List.of("n2")));
+
+        party.writeSnapshot("second", 2);
+        party.publish("second");
+
+        party.awaitView(
+                "c1",
+                view -> view.getServing().getGeneration() == 2 && ready(view).equals(List.of("n2")));
+    }
+
     @Test
     void theLastReplicaIsNotShutOutAndTheNextLeaderKnowsBoth() {
         for (FakeNode node : nodes) {

@@ -318,7 +318,8 @@ public record PartyStateReader(
                 members.isEmpty() && recordsLost ? nodesOf(now.lastView()) : members,
                 drained(),
                 nodes,
-                hasPublished);
+                hasPublished,
+                recordsLost ? Set.of() : cluster.faults().shutOut());
     }
 
     /** Returns the window of the generation that is being published, once it catches up. */

@@ -35,6 +35,11 @@ public record NodeFaults(Map<String, NodeFault> nodes) {
         return mirror.read(paths.faults(), CODEC).orElse(NONE);
     }
 
+    /** Returns how many replicas a new generation gets: fewer than wanted if only nodes that are shut out could hold the rest. */
+    public static int replicasWithout(Set<String> shutOut, int nodesInService, int wanted) {
+        return Math.clamp(Math.max(nodesInService, wanted - shutOut.size()), 1, wanted);
+    }
+
     /** Returns the ids of the nodes that answer wrongly, whether they are shut out or not. */
     public Set<String> faulty() {
         return ids(NodeFault::faulty);

@@ -131,7 +131,10 @@ final class RowRecovery {
             text.append(' ')
                     .append(node)
                     .append(' ')
-                    .append(calls.answers(node) ? unrecoverable.getOrDefault(node, "is loading") : "does not answer")
+                    .append(
+                            calls.answers(node)
+                                    ? unrecoverable.getOrDefault(node, "is loading")
+                                    : "does not answer or is shut out")
                     .append(';');
         }
         text.setCharAt(text.length() - 1, '.');

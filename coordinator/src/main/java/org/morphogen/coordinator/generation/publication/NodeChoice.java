@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.morphogen.coordinator.cluster.membership.NodeFaults;
 import org.morphogen.coordinator.cluster.placement.AssignmentRecord;
 import org.morphogen.coordinator.cluster.placement.Placement;
 import org.morphogen.coordinator.cluster.placement.ShardRecord;
@@ -17,8 +18,8 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 
 /**
- * Chooses the nodes that load a generation, and replacements for those that cannot. Each chunk always gets the number
- * of replicas that the settings require. For the leader's thread only.
+ * Chooses the nodes that load a generation, and replacements for those that cannot. Each chunk gets the number
+ * of replicas that the settings require, unless that takes a node which is shut out. For the leader's thread only.
  */
 final class NodeChoice {
     private static final long FIRST_VERSION = 1;
@@ -61,7 +62,7 @@ final class NodeChoice {
 
     /** Fails with CAPACITY_LACKING if the generation has no room even where nodes hold nothing else. */
     void requireRoomAlone(PartyObservation now, List<SizedChunk> chunks) {
-        var _ = place(CandidateNodes.emptied(now, unable.keySet()), chunks);
+        var _ = place(now, CandidateNodes.emptied(now, unable.keySet()), chunks);
     }
 
     /**
@@ -117,7 +118,7 @@ final class NodeChoice {
     boolean othersCanHeal(
             Set<String> nodes, AssignmentRecord before, PartyObservation now, Supplier<List<SizedChunk>> chunks) {
         try {
-            var _ = place(CandidateNodes.emptied(now, Sets.union(nodes, unable.keySet())), chunks.get());
+            var _ = place(now, CandidateNodes.emptied(now, Sets.union(nodes, unable.keySet())), chunks.get());
             return before.without(nodes, 1).isPresent();
         } catch (MorphogenException _) {
             return false;
@@ -133,12 +134,15 @@ final class NodeChoice {
     }
 
     private List<ShardRecord> place(PartyObservation now, List<SizedChunk> chunks) {
-        return place(CandidateNodes.of(now, generation, unable.keySet()), chunks);
+        return place(now, CandidateNodes.of(now, generation, unable.keySet()), chunks);
     }
 
-    private List<ShardRecord> place(CandidateNodes candidates, List<SizedChunk> chunks) {
+    private List<ShardRecord> place(PartyObservation now, CandidateNodes candidates, List<SizedChunk> chunks) {
         try {
-            return Placement.place(candidates.nodes(), chunks, replicas);
+            return Placement.place(
+                    candidates.nodes(),
+                    chunks,
+                    NodeFaults.replicasWithout(now.shutOut(), now.nodes().size(), replicas));
         } catch (MorphogenException e) {
             throw e.reason()
                     .because(e.getMessage() + candidates.limits())

@@ -152,6 +152,7 @@ final class ShardCheck {
     private String wayBack() {
         String wayBack = party.wayBack();
         List<String> away = shard.getReplicasList().stream()
+                .filter(replica -> !replica.getShutOut())
                 .map(Replica::getNodeId)
                 .filter(id -> Optional.ofNullable(party.nodes().get(id))
                         .map(NodeObservation::isUnreachable)

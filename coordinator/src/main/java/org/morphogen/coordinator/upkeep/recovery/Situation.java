@@ -1,5 +1,6 @@
 package org.morphogen.coordinator.upkeep.recovery;
 
+import com.google.common.collect.Maps;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -30,6 +31,7 @@ import org.morphogen.protocol.v1.NodeStatus;
  * @param drained ids of the nodes that are to hold nothing
  * @param nodes by id, the status of each node that answers
  * @param hasPublished whether the party is known from elsewhere than the records to have served
+ * @param shutOut ids of the nodes that the leader does without. Their rows count as lost, and nothing waits for them
  */
 public record Situation(
         long nanos,
@@ -42,7 +44,8 @@ public record Situation(
         Set<String> members,
         Set<String> drained,
         Map<String, NodeStatus> nodes,
-        boolean hasPublished) {
+        boolean hasPublished,
+        Set<String> shutOut) {
     /** How the attempts of a recovery's publications begin. */
     private static final String ATTEMPT = "recovery-";
 
@@ -50,6 +53,38 @@ public record Situation(
     private static final long MIN_FREE_BYTES = 8 << 20;
 
     private static final int FAILURES_IN_A_ROW = 3;
+
+    public Situation {
+        nodes = Map.copyOf(Maps.filterKeys(nodes, id -> !shutOut.contains(id)));
+    }
+
+    /** Describes a cluster in which no node is shut out. */
+    public Situation(
+            long nanos,
+            boolean leads,
+            boolean recordsLost,
+            List<GenerationRecord> generations,
+            Optional<PlacedGeneration> served,
+            StallReason stall,
+            OptionalLong stagedStuckAt,
+            Set<String> members,
+            Set<String> drained,
+            Map<String, NodeStatus> nodes,
+            boolean hasPublished) {
+        this(
+                nanos,
+                leads,
+                recordsLost,
+                generations,
+                served,
+                stall,
+                stagedStuckAt,
+                members,
+                drained,
+                nodes,
+                hasPublished,
+                Set.of());
+    }
 
     /** Returns how the attempt of a publication that mends this loss begins. */
     public static String attemptFor(Loss loss) {
@@ -124,13 +159,15 @@ public record Situation(
         };
     }
 
-    /** Only the roster can say that a node will not come back: a drained one may just be restarting. */
+    /** A node will not come back if it is shut out, or if the roster says so: a drained one may just be restarting. */
     private Set<String> gone() {
         // A node can be drained only while it has a place in a generation that is not retired.
         Stream<String> leaving = served.isPresent()
                 ? drained.stream()
                 : last().flatMap(PlacedGeneration::kept).stream().flatMap(PlacedGeneration::nodeIds);
-        return leaving.filter(id -> !members.isEmpty() && !members.contains(id) && !nodes.containsKey(id))
+        return Stream.concat(
+                        shutOut.stream(),
+                        leaving.filter(id -> !members.isEmpty() && !members.contains(id) && !nodes.containsKey(id)))
                 .collect(Collectors.toSet());
     }
 

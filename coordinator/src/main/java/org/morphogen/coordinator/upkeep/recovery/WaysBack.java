@@ -7,6 +7,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import org.morphogen.coordinator.cluster.membership.NodeFaults;
 import org.morphogen.coordinator.cluster.transfer.SnapshotLibrary;
 import org.morphogen.coordinator.following.epoch.StallReason;
 import org.morphogen.coordinator.generation.records.WindowRecord;
@@ -92,6 +93,6 @@ public record WaysBack(
                         .filter(node -> !now.drained().contains(node.getNodeId()))
                         .mapToLong(NodeStatus::getMemoryLimitBytes)
                         .sum()
-                / replicas.getAsInt();
+                / NodeFaults.replicasWithout(now.shutOut(), now.nodes().size(), replicas.getAsInt());
     }
 }

@@ -64,6 +64,7 @@ class RecoveryPolicyTest {
     private boolean leads = true;
     private boolean nodeAway;
     private boolean drained;
+    private Set<String> shutOut = Set.of();
     private Set<String> members = Set.of();
     private boolean nodeHasRows = true;
     private boolean clientDown;
@@ -147,6 +148,17 @@ class RecoveryPolicyTest {
         assertThat(done).isEmpty();
 
         members = Set.of("m");
+        pass(30);
+        assertThat(done).containsExactly("fetch " + OTHER, "publish " + OTHER);
+    }
+
+    @Test
+    void theRowsOfANodeThatIsShutOutAreLostAndNothingWaitsForIt() {
+        shutOut = Set.of("n");
+        assertThat(now().isWell()).isFalse();
+        assertThat(now().loss()).contains(Loss.ROWS);
+
+        nodeAway = true;
         pass(30);
         assertThat(done).containsExactly("fetch " + OTHER, "publish " + OTHER);
     }
@@ -402,7 +414,8 @@ class RecoveryPolicyTest {
                 Map.of(
                         nodeAway ? "m" : "n",
                         nodeAway ? node.clone().clearGenerations().build() : node.build()),
-                false);
+                false,
+                shutOut);
     }
 
     private static GenerationRecord generation(long number, GenerationState state) {
