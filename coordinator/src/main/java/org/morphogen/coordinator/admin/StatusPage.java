@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.morphogen.server.web.LivePage;
 import org.morphogen.coordinator.health.condition.RecentBlocks;
 import org.morphogen.coordinator.health.condition.RecentBlocks.TakenBlock;
 import org.morphogen.protocol.v1.CoordinatorInfo;
@@ -26,6 +25,7 @@ import org.morphogen.protocol.v1.SilentReplica;
 import org.morphogen.protocol.v1.StagedGeneration;
 import org.morphogen.server.cluster.CatchUpText;
 import org.morphogen.server.cluster.LookupVerdict;
+import org.morphogen.server.web.LivePage;
 import org.morphogen.settings.ByteSize;
 
 /**

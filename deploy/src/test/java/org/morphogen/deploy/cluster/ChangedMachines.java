@@ -6,6 +6,7 @@ import static org.morphogen.deploy.cluster.MemberHosts.FIRST;
 import static org.morphogen.deploy.cluster.MemberHosts.SECOND;
 import static org.morphogen.deploy.cluster.MemberHosts.THIRD;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Stopwatch;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
@@ -13,12 +14,18 @@ import io.grpc.stub.StreamObserver;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.morphogen.coordinator.admin.cli.admin.AdminSettings;
+import org.morphogen.failure.FailureCodec;
+import org.morphogen.failure.FailureReason;
 import org.morphogen.fixture.Waits;
 import org.morphogen.node.NodeSettings;
 import org.morphogen.protocol.v1.ForwardServiceGrpc;
 import org.morphogen.protocol.v1.ForwardedAnswer;
+import org.morphogen.server.cluster.ClusterId;
+import org.morphogen.server.cluster.ClusterIdHeader;
 import org.morphogen.settings.SettingsFile;
 import org.morphogen.transport.GrpcChannels;
 
@@ -84,8 +91,9 @@ final class ChangedMachines {
         party.wallet().awaitFresh();
         await().atMost(Waits.TIMEOUT)
                 .pollInterval(Duration.ofSeconds(2))
-                .untilAsserted(() -> assertThat(party.admin(FIRST, "machines")).containsPattern("SUSPENDED.*iB +node-c"));
-assertThat(party.admin(FIRST, "suspend --undo " + THIRD)).contains("Start it first");
+                .untilAsserted(
+                        () -> assertThat(party.admin(FIRST, "machines")).containsPattern("SUSPENDED.*iB +node-c"));
+        assertThat(party.admin(FIRST, "suspend --undo " + THIRD)).contains("Start it first");
         assertThat(party.admin(FIRST, "machines")).contains("SUSPENDED", "It survives the loss of " + SECOND);
         hosts.startAgain(THIRD).awaitOutput("For details");
         await().atMost(Waits.TIMEOUT)
@@ -127,7 +135,9 @@ assertThat(party.admin(FIRST, "suspend --undo " + THIRD)).contains("Start it fir
                 .until(() -> !Files.readString(hosts.file(SECOND, "member/members.pem"))
                         .equals(bundle));
         Stopwatch time = Stopwatch.createStarted();
-        assertThat(call).succeedsWithin(Waits.TIMEOUT);
+        assertThat(FailureCodec.fromStatus(SECOND, call.get(Waits.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                        .reason())
+                .isEqualTo(FailureReason.NOT_ALLOWED);
         System.out.println("    its open call has ended after " + time);
         assertThat(removal.process().onExit()).succeedsWithin(Waits.TIMEOUT);
         assertThat(removal.log()).content().contains("Removed", "Point " + FIRST);
@@ -151,20 +161,26 @@ assertThat(party.admin(FIRST, "suspend --undo " + THIRD)).contains("Start it fir
         NodeSettings second = SettingsFile.load(hosts.file(SECOND, "run/node.yaml"), NodeSettings.class);
         ManagedChannel channel = GrpcChannels.channel(second.listen(), first.tls(), Runnable::run);
         CompletableFuture<Throwable> ended = new CompletableFuture<>();
-        var _ = ForwardServiceGrpc.newStub(channel).forward(new StreamObserver<>() {
-            @Override
-            public void onNext(ForwardedAnswer answer) {}
+        ClusterId cluster = new ClusterId(new ObjectMapper()
+                .readTree(hosts.file(FIRST, "node/cluster.json").toFile())
+                .required("clusterId")
+                .asText());
+        var _ = ForwardServiceGrpc.newStub(channel)
+                .withInterceptors(ClusterIdHeader.sending(() -> Optional.of(cluster)))
+                .forward(new StreamObserver<>() {
+                    @Override
+                    public void onNext(ForwardedAnswer answer) {}
 
-            @Override
-            public void onError(Throwable cause) {
-                ended.complete(cause);
-            }
+                    @Override
+                    public void onError(Throwable cause) {
+                        ended.complete(cause);
+                    }
 
-            @Override
-            public void onCompleted() {
-                ended.completeExceptionally(new AssertionError("The call has ended without an error"));
-            }
-        });
+                    @Override
+                    public void onCompleted() {
+                        ended.completeExceptionally(new AssertionError("The call has ended without an error"));
+                    }
+                });
         await().atMost(Waits.TIMEOUT).until(() -> channel.getState(true) == ConnectivityState.READY);
         return ended;
     }

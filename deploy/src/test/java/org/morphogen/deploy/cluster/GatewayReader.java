@@ -1,8 +1,5 @@
 package org.morphogen.deploy.cluster;
 
-import java.nio.file.Files;
-import java.util.regex.Pattern;
-import java.net.URL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,9 +8,11 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Stopwatch;
 import java.io.IOException;
 import java.net.URI;
+import java.net.URL;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,6 +22,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.morphogen.fixture.Waits;
 import org.morphogen.runtime.lifecycle.MonotonicClock;
@@ -34,7 +34,7 @@ final class GatewayReader {
     private static final URI URL = URI.create("http://127.0.0.1:8545");
 
     private final PaymentChain chain;
-private final Path log;
+    private final Path log;
     private final HttpClient http = HttpClient.newHttpClient();
     private final Queue<Long> answers = new ConcurrentLinkedQueue<>();
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
@@ -79,13 +79,22 @@ private final Path log;
     }
 
     /** Presses the dashboard's button that ends a back-off. */
-void resume() throws IOException, InterruptedException {
-URI dashboard = URI.create(Pattern.compile("Dashboard .*: (http\\S+)").matcher(Files.readString(log)).results().findFirst().orElseThrow().group(1));
-HttpRequest request = HttpRequest.newBuilder(dashboard).header("origin", "http://" + dashboard.getAuthority()).POST(HttpRequest.BodyPublishers.noBody()).build();
-assertThat(http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode()).isLessThan(400);
-}
+    void resume() throws IOException, InterruptedException {
+        URI dashboard = URI.create(Pattern.compile("Dashboard .*: (http\\S+)")
+                .matcher(Files.readString(log))
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1));
+        HttpRequest request = HttpRequest.newBuilder(dashboard)
+                .header("origin", "http://" + dashboard.getAuthority())
+                .POST(HttpRequest.BodyPublishers.noBody())
+                .build();
+        assertThat(http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode())
+                .isLessThan(400);
+    }
 
-/** Returns the reads that have failed since the last call. */
+    /** Returns the reads that have failed since the last call. */
     List<String> takeFailures() {
         return Stream.generate(failures::poll).takeWhile(Objects::nonNull).toList();
     }

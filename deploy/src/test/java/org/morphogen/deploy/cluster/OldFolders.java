@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.morphogen.fixture.Waits;
 import org.morphogen.runtime.disk.WorkFolder;
@@ -70,10 +71,10 @@ final class OldFolders {
         hosts.start(FIRST, hosts.command(FIRST)).awaitOutput("For details");
         await().atMost(Waits.TIMEOUT)
                 .pollInterval(Duration.ofSeconds(3))
-                .ignoreExceptions()
-                .until(() -> hosts.machine(FIRST)
-                        .paste("morphogen admin digests --timeout 5 --block " + block)
-                        .contains("all chunks"));
+                .until(() -> Pattern.compile("has caught up, at block (\\d+)")
+                        .matcher(Files.readString(hosts.file(FIRST, "logs/coordinator.log")))
+                        .results()
+                        .anyMatch(line -> Long.parseLong(line.group(1)) >= block));
         assertThat(hosts.outputs(FIRST)).doesNotContain("publishing", "rebuilt", "rejoining", "founds");
         Stopwatch time = Stopwatch.createStarted();
         hosts.machine(FIRST).reconnect();

@@ -93,7 +93,7 @@ final class WrongNode {
         });
         System.out.println(label + ": " + node + " was shut out after " + time);
         party.readers().resume();
-party.wallet().resume();
+        party.wallet().resume();
     }
 
     private List<String> notified() {
@@ -104,8 +104,8 @@ party.wallet().resume();
 
     private void readmit() throws Exception {
         flips.set(Fault.NONE);
-party.wallet().resume();
-assertThat(admin(FIRST, "readmit " + node).required("faulty")).isEmpty();
+        party.wallet().resume();
+        assertThat(admin(FIRST, "readmit " + node).required("faulty")).isEmpty();
         party.awaitSound();
     }
 

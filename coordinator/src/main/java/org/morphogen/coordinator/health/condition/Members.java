@@ -53,10 +53,17 @@ record Members(MachineList list, List<MachineInfo> away, List<MachineInfo> witho
 
     /** Returns the hosts at which no coordinator is expected to answer. */
     List<String> silentHosts() {
-        List<MachineInfo> silent = Stream.of(away, withoutCoordinator, suspended()).flatMap(List::stream).toList();
-// Members of a trial share their host.
-return silent.stream().map(MachineInfo::getHost).distinct()
-.filter(host -> list.getMachinesList().stream().filter(machine -> machine.getHost().equals(host)).allMatch(silent::contains)).toList();
+        List<MachineInfo> silent = Stream.of(away, withoutCoordinator, suspended())
+                .flatMap(List::stream)
+                .toList();
+        // Members of a trial share their host.
+        return silent.stream()
+                .map(MachineInfo::getHost)
+                .distinct()
+                .filter(host -> list.getMachinesList().stream()
+                        .filter(machine -> machine.getHost().equals(host))
+                        .allMatch(silent::contains))
+                .toList();
     }
 
     Stream<Problem> problems(ObservedParty party) {

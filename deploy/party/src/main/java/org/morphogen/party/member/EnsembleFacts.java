@@ -51,8 +51,8 @@ record EnsembleFacts(
     /** Whether it has the records of the roster's ensemble. A founder may have none yet. */
     boolean isCurrent(Roster roster, Member self) {
         // ZooKeeper writes the epoch 0 into an empty folder.
-long epoch = epochs.size() == 2 ? epochs.stream().reduce(Long.MAX_VALUE, Math::min) : zxid >> Integer.SIZE;
-return !isOutdated(roster) && (isOnlyVoter(self) ? epoch >= version >> Integer.SIZE : zxid > 0);
+        long epoch = epochs.size() == 2 ? epochs.stream().reduce(Long.MAX_VALUE, Math::min) : zxid >> Integer.SIZE;
+        return !isOutdated(roster) && (isOnlyVoter(self) ? epoch >= version >> Integer.SIZE : zxid > 0);
     }
 
     boolean isOutdated(Roster roster) {

@@ -1,14 +1,12 @@
 package org.morphogen.party.member;
 
-import java.io.BufferedInputStream;
 import com.google.common.hash.Hashing;
-import java.io.InputStream;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import com.google.common.io.MoreFiles;
 import com.google.common.primitives.Longs;
+import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,14 +15,16 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Properties;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 import org.apache.jute.BinaryInputArchive;
+import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 import org.apache.zookeeper.server.persistence.FileHeader;
 import org.apache.zookeeper.server.persistence.Util;
 import org.apache.zookeeper.server.util.SerializeUtils;
@@ -66,43 +66,55 @@ final class EnsembleFolder {
     }
 
     private synchronized long zxid() throws IOException {
-Map<Path, Long> times = new HashMap<>();
-NavigableMap<Long, Path> logs = new TreeMap<>();
-long zxid = 0;
-for (Path file : list(records())) {
-Matcher name = RECORDS_FILE.matcher(String.valueOf(file.getFileName()));
-if (name.matches()) {
-times.put(file, file.toFile().lastModified());
-long first = Long.parseLong(name.group(2), 16);
-if (name.group(1).equals("log")) { logs.put(first, file); } else { zxid = Math.max(zxid, first); }
-}
-}
-if (!times.equals(lastZxid.getKey())) {
-long logged = logs.descendingMap().values().stream().mapToLong(EnsembleFolder::lastLogged).filter(last -> last > 0).findFirst().orElse(0);
-lastZxid = Map.entry(times, Math.max(zxid, logged));
-}
-return lastZxid.getValue();
-}
+        Map<Path, Long> times = new HashMap<>();
+        NavigableMap<Long, Path> logs = new TreeMap<>();
+        long zxid = 0;
+        for (Path file : list(records())) {
+            Matcher name = RECORDS_FILE.matcher(String.valueOf(file.getFileName()));
+            if (name.matches()) {
+                times.put(file, file.toFile().lastModified());
+                long first = Long.parseLong(name.group(2), 16);
+                if (name.group(1).equals("log")) {
+                    logs.put(first, file);
+                } else {
+                    zxid = Math.max(zxid, first);
+                }
+            }
+        }
+        if (!times.equals(lastZxid.getKey())) {
+            long logged = logs.descendingMap().values().stream()
+                    .mapToLong(EnsembleFolder::lastLogged)
+                    .filter(last -> last > 0)
+                    .findFirst()
+                    .orElse(0);
+            lastZxid = Map.entry(times, Math.max(zxid, logged));
+        }
+        return lastZxid.getValue();
+    }
 
-/** ZooKeeper's own reader would delete a log that the running server has only just created. */
-private static long lastLogged(Path log) {
-long zxid = 0;
-try (InputStream in = new BufferedInputStream(Files.newInputStream(log))) {
-BinaryInputArchive entries = BinaryInputArchive.getArchive(in);
-new FileHeader().deserialize(entries, "header");
-while (true) {
-long checksum = entries.readLong("checksum");
-byte[] entry = Util.readTxnBytes(entries);
-if (entry == null || entry.length == 0 || Hashing.adler32().hashBytes(entry).padToLong() != checksum) { return zxid; }
-zxid = SerializeUtils.deserializeTxn(entry).getHeader().getZxid();
-}
-} catch (IOException _) {
-// The log ends here. If it is damaged, the server says so when it starts.
-return zxid;
-}
-}
+    /** ZooKeeper's own reader would delete a log that the running server has only just created. */
+    private static long lastLogged(Path log) {
+        long zxid = 0;
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(log))) {
+            BinaryInputArchive entries = BinaryInputArchive.getArchive(in);
+            new FileHeader().deserialize(entries, "header");
+            while (true) {
+                long checksum = entries.readLong("checksum");
+                byte[] entry = Util.readTxnBytes(entries);
+                if (entry == null
+                        || entry.length == 0
+                        || Hashing.adler32().hashBytes(entry).padToLong() != checksum) {
+                    return zxid;
+                }
+                zxid = SerializeUtils.deserializeTxn(entry).getHeader().getZxid();
+            }
+        } catch (IOException _) {
+            // The log ends here. If it is damaged, the server says so when it starts.
+            return zxid;
+        }
+    }
 
-/** Notes that only the transactions up to this one count. */
+    /** Notes that only the transactions up to this one count. */
     void isolate(long zxid) throws IOException {
         write(isolation(), Long.toString(zxid));
     }

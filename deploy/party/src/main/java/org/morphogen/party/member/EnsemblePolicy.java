@@ -128,10 +128,10 @@ record EnsemblePolicy(Mode mode, Roster started, boolean isConfirmed, Remedy pen
             return besideQuorum(now);
         }
         if (mode == Mode.CONNECTED && now.isCurrent() && now.own().isOnlyVoter(now.self())) {
-// It lacks nothing that a founding would give it, and their number is limited.
-return Plan.NONE;
-}
-return now.hasNewestRecords() && now.mayFound()
+            // It lacks nothing that a founding would give it, and their number is limited.
+            return Plan.NONE;
+        }
+        return now.hasNewestRecords() && now.mayFound()
                 ? new Plan(Remedy.FOUND, mode == Mode.CONNECTED && now.canElect() ? STUCK : SETTLING)
                 : Plan.NONE;
     }

@@ -1,8 +1,7 @@
 package org.morphogen.party.member;
 
-import java.time.Duration;
-import org.morphogen.runtime.lifecycle.MonotonicClock;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
@@ -12,15 +11,16 @@ import java.util.function.UnaryOperator;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.protocol.v1.Greeting;
 import org.morphogen.protocol.v1.Member;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.transport.Endpoint;
 
 /** Runs this machine's ZooKeeper server as {@link EnsemblePolicy} decides. Thread-safe. */
 final class LocalEnsemble implements AutoCloseable {
 
     /** A full disk must not restart the server every second. */
-private static final Duration RETRY = Duration.ofSeconds(30);
+    private static final Duration RETRY = Duration.ofSeconds(30);
 
-private final MemberFiles files;
+    private final MemberFiles files;
     private final Endpoint listen;
     private final RosterStore store;
     private final Member self;
@@ -32,10 +32,10 @@ private final MemberFiles files;
     private volatile EnsemblePolicy policy;
     private volatile int appliedRemovals;
 
-/** Whether the last start had to do with the old settings. */
-private volatile boolean hasFailed;
+    /** Whether the last start had to do with the old settings. */
+    private volatile boolean hasFailed;
 
-private long keptNanos = MonotonicClock.SYSTEM.nanos();
+    private long keptNanos = MonotonicClock.SYSTEM.nanos();
 
     private volatile Optional<EnsembleLayout> layout = Optional.empty();
 
@@ -89,8 +89,8 @@ private long keptNanos = MonotonicClock.SYSTEM.nanos();
 
     /** Writes the server's settings. Call it before each of its starts. */
     synchronized void prepare() throws IOException {
-hasFailed = true;
-if (EnsemblePolicy.foundsAtStart(survey(false))) {
+        hasFailed = true;
+        if (EnsemblePolicy.foundsAtStart(survey(false))) {
             found();
         }
         EnsembleSurvey now = survey(false);
@@ -99,7 +99,7 @@ if (EnsemblePolicy.foundsAtStart(survey(false))) {
         folder.prepare(now, next, files.member(), listen, password);
         policy = next;
         appliedRemovals = now.roster().record().getRemovedCount();
-hasFailed = false;
+        hasFailed = false;
     }
 
     /** The folder comes first, so that a roster never names an ensemble of this machine that its folder lacks. */
@@ -127,9 +127,11 @@ hasFailed = false;
     /** Takes the remedy that is due, or else restarts the server if {@code restart} says so. One thread calls this. */
     void keep(LocalServers servers, boolean restart, long nanos, Consumer<String> warnings)
             throws IOException, InterruptedException {
-        if (hasFailed && nanos - keptNanos < RETRY.toNanos()) { return; }
-keptNanos = nanos;
-// The server's own thread calls prepare, so no lock may be held while it is stopped.
+        if (hasFailed && nanos - keptNanos < RETRY.toNanos()) {
+            return;
+        }
+        keptNanos = nanos;
+        // The server's own thread calls prepare, so no lock may be held while it is stopped.
         switch (due(nanos)) {
             case NONE -> {
                 if (restart) {

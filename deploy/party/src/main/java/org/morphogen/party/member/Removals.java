@@ -64,11 +64,12 @@ record Removals(Observation party) {
                 next = next.without(machine);
             }
             requireRest(next.active(), machines, roster);
-// Members of the last release merge nothing, and take only a newer roster.
-return machines.isEmpty() ? roster : next.edit(record -> record.setVersion(record.getVersion() + 1));
-}; }
+            // Members of the last release merge nothing, and take only a newer roster.
+            return machines.isEmpty() ? roster : next.edit(record -> record.setVersion(record.getVersion() + 1));
+        };
+    }
 
-private static void requireRest(List<Member> rest, List<Member> going, Roster roster) {
+    private static void requireRest(List<Member> rest, List<Member> going, Roster roster) {
         if (rest.isEmpty()) {
             throw FailureReason.REQUEST_INVALID.because("The party would have no machine left.");
         }

@@ -46,9 +46,11 @@ final class RosterStore {
     }
 
     /** Restores a damaged bundle. */
-synchronized void writeBundle() throws IOException { files.member().writeBundle(current); }
+    synchronized void writeBundle() throws IOException {
+        files.member().writeBundle(current);
+    }
 
-/** Changes a roster that no other machine has, in memory alone. */
+    /** Changes a roster that no other machine has, in memory alone. */
     synchronized void amend(UnaryOperator<Roster> change) {
         current = change.apply(current);
     }

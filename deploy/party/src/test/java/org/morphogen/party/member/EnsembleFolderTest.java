@@ -156,30 +156,36 @@ class EnsembleFolderTest {
     }
 
     @Test
-void theLastTransactionComesFromTheLogsWhichStayAsTheyAre() throws IOException {
-Path records = Files.createDirectory(data.resolve("version-2"));
-try (FileTxnLog log = new FileTxnLog(records.toFile())) {
-for (long zxid = ZXID; zxid <= ZXID + 2; zxid++) {
-log.append(new Request(1, 1, OpCode.createSession, new TxnHeader(1, 1, zxid, 1, OpCode.createSession), new CreateSessionTxn(1), zxid));
-}
-}
-Path begun = Files.createFile(records.resolve("log." + Long.toHexString(ZXID + 3)));
+    void theLastTransactionComesFromTheLogsWhichStayAsTheyAre() throws IOException {
+        Path records = Files.createDirectory(data.resolve("version-2"));
+        try (FileTxnLog log = new FileTxnLog(records.toFile())) {
+            for (long zxid = ZXID; zxid <= ZXID + 2; zxid++) {
+                log.append(new Request(
+                        1,
+                        1,
+                        OpCode.createSession,
+                        new TxnHeader(1, 1, zxid, 1, OpCode.createSession),
+                        new CreateSessionTxn(1),
+                        zxid));
+            }
+        }
+        Path begun = Files.createFile(records.resolve("log." + Long.toHexString(ZXID + 3)));
 
-assertThat(new EnsembleFolder(data).facts(false).zxid()).isEqualTo(ZXID + 2);
-assertThat(begun).exists();
-}
+        assertThat(new EnsembleFolder(data).facts(false).zxid()).isEqualTo(ZXID + 2);
+        assertThat(begun).exists();
+    }
 
-@Test
-void theEpochsThatZooKeeperWritesIntoAnEmptyFolderAreNoRecords() throws IOException {
-new EnsembleFolder(data).found(machine(1), 257);
-for (String file : List.of("acceptedEpoch", "currentEpoch")) {
-Files.writeString(data.resolve("version-2").resolve(file), "0");
-}
+    @Test
+    void theEpochsThatZooKeeperWritesIntoAnEmptyFolderAreNoRecords() throws IOException {
+        new EnsembleFolder(data).found(machine(1), 257);
+        for (String file : List.of("acceptedEpoch", "currentEpoch")) {
+            Files.writeString(data.resolve("version-2").resolve(file), "0");
+        }
 
-assertThat(survey(Rosters.of(2), 1).isCurrent()).isFalse();
-}
+        assertThat(survey(Rosters.of(2), 1).isCurrent()).isFalse();
+    }
 
-private void greet(int number, boolean hasQuorum, long zxid) {
+    private void greet(int number, boolean hasQuorum, long zxid) {
         ZooKeeperState.Builder state = ZooKeeperState.newBuilder()
                 .setEnsemble(1)
                 .setEpoch(zxid >> Integer.SIZE)

@@ -58,7 +58,8 @@ final class SimInvariants {
     }
 
     void stored(Roster roster) {
-        require(world.hasRestored
+        require(
+                world.hasRestored
                         || world.hasLostRecords
                         || rosters.computeIfAbsent(roster.toString(), _ -> roster.record())
                                 .equals(roster.record()),

@@ -344,8 +344,8 @@ final class SimMember {
         server.started = roster;
         appliedRemovals = roster.record().getRemovedCount();
         server.epoch = server.hasEpochs ? server.epoch : server.zxid >> Integer.SIZE;
-server.hasEpochs = true;
-server.runs = true;
+        server.hasEpochs = true;
+        server.runs = true;
         world.stir();
     }
 
