@@ -47,7 +47,7 @@ final class PartyCommand implements Callable<Integer> {
                     "--certificate",
                     "--private-key"),
             Group.of("This machine", "--folder", "--memory", "--private-ports", "--set"),
-            Group.of("Several machines", "--member-address", "--member-of", "--member-token-file"),
+            Group.of("Several machines", "--member-address", "--member-nat", "--member-of", "--member-token-file"),
             Group.of("Accidents", "--notify", "--notify-file", "--http-listen", "--no-rejoin"),
             Group.of("Growing into a cluster", "--write-settings", "--ingress-only"));
 

@@ -85,7 +85,7 @@ final class AdminOptions {
             names = "--timeout",
             paramLabel = "SECONDS",
             description =
-                    "Longest wait for the whole command. Default: 30, for status 20, for publish and remove 86400.")
+                    "Longest wait for the whole command. Default: 30, for status 20, for publish, suspend and remove 86400.")
     private @Nullable Integer timeoutSeconds;
 
     /** Returns the output to which a command prints its result, in the format that the user has requested. */
