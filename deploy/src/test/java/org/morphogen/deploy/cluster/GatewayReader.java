@@ -88,6 +88,7 @@ final class GatewayReader {
                 .group(1));
         HttpRequest request = HttpRequest.newBuilder(dashboard)
                 .header("origin", "http://" + dashboard.getAuthority())
+                .header("content-type", "application/x-www-form-urlencoded")
                 .POST(HttpRequest.BodyPublishers.noBody())
                 .build();
         assertThat(http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode())

@@ -1,9 +1,9 @@
 package org.morphogen.coordinator.cluster.otherparty;
 
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.transport.Endpoint;
 
@@ -12,12 +12,14 @@ import org.morphogen.transport.Endpoint;
  * party whose every list was repeated could mark each wallet with one of its own. Thread-safe.
  */
 final class HostEcho {
-    /** Enough for a party that grows to three machines, loses one, and replaces it. */
-    static final int MAX_CHANGES = 4;
+    /** A view lists the coordinators that run, and three of them make seven lists. */
+    static final int MAX_LISTS = 8;
 
     static final Duration PERIOD = Duration.ofDays(1);
 
-    private final Deque<Long> changedNanos = new ArrayDeque<>();
+    /** When each accepted list was last stated. */
+    private final Map<Hosts, Long> statedNanos = new HashMap<>();
+
     private Hosts accepted = Hosts.NONE;
 
     private record Hosts(List<String> coordinators, List<String> webCoordinators) {
@@ -35,17 +37,14 @@ final class HostEcho {
         }
     }
 
-    /** Accepts the list of the other party's view, unless it has changed too often. */
+    /** Accepts the list of the other party's view, unless it has had too many others. */
     synchronized void hear(ClusterView other, long nanos) {
         Hosts stated = Hosts.of(other);
-        changedNanos.removeIf(changed -> nanos - changed >= PERIOD.toNanos());
-        if (stated.equals(Hosts.NONE) || stated.equals(accepted) || changedNanos.size() >= MAX_CHANGES) {
-            return;
+        statedNanos.values().removeIf(last -> nanos - last >= PERIOD.toNanos());
+        if (!stated.equals(Hosts.NONE) && (statedNanos.containsKey(stated) || statedNanos.size() < MAX_LISTS)) {
+            statedNanos.put(stated, nanos);
+            accepted = stated;
         }
-        if (!accepted.equals(Hosts.NONE)) {
-            changedNanos.add(nanos);
-        }
-        accepted = stated;
     }
 
     /** Repeats the list of the other party's view in this party's, if it is the accepted one. */

@@ -142,7 +142,10 @@ final class NodeChoice {
             return Placement.place(
                     candidates.nodes(),
                     chunks,
-                    NodeFaults.replicasWithout(now.shutOut(), now.nodes().size(), replicas));
+                    NodeFaults.replicasWithout(
+                            now.shutOut(),
+                            Sets.difference(now.nodes().keySet(), now.drained()).size(),
+                            replicas));
         } catch (MorphogenException e) {
             throw e.reason()
                     .because(e.getMessage() + candidates.limits())

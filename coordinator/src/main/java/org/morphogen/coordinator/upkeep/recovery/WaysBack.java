@@ -1,5 +1,6 @@
 package org.morphogen.coordinator.upkeep.recovery;
 
+import com.google.common.collect.Sets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -93,6 +94,9 @@ public record WaysBack(
                         .filter(node -> !now.drained().contains(node.getNodeId()))
                         .mapToLong(NodeStatus::getMemoryLimitBytes)
                         .sum()
-                / NodeFaults.replicasWithout(now.shutOut(), now.nodes().size(), replicas.getAsInt());
+                / NodeFaults.replicasWithout(
+                        now.shutOut(),
+                        Sets.difference(now.nodes().keySet(), now.drained()).size(),
+                        replicas.getAsInt());
     }
 }

@@ -108,7 +108,7 @@ final class EnsembleFolder {
                 }
                 zxid = SerializeUtils.deserializeTxn(entry).getHeader().getZxid();
             }
-        } catch (IOException _) {
+        } catch (IOException | RuntimeException _) {
             // The log ends here. If it is damaged, the server says so when it starts.
             return zxid;
         }

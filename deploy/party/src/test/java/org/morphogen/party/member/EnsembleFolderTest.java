@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -173,6 +174,11 @@ class EnsembleFolderTest {
 
         assertThat(new EnsembleFolder(data).facts(false).zxid()).isEqualTo(ZXID + 2);
         assertThat(begun).exists();
+
+        byte[] erased = new byte[100];
+        Arrays.fill(erased, (byte) -1);
+        Files.write(begun, erased);
+        assertThat(new EnsembleFolder(data).facts(false).zxid()).isEqualTo(ZXID + 2);
     }
 
     @Test
