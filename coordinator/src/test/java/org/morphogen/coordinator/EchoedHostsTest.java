@@ -17,24 +17,24 @@ class EchoedHostsTest {
     private final AtomicLong nanos = new AtomicLong();
 
     @Test
-    void eightListsADayAreRepeated() {
+    void sevenListsADayAreRepeated() {
         try (FakeOtherParty other = new FakeOtherParty()) {
             OtherPartySettings settings =
                     new OtherPartySettings(List.of(other.endpoint()), List.of(), TrustSettings.NONE, Optional.empty());
             OtherPartyWatch watch = new OtherPartyWatch(0, Optional.of(settings), Duration.ofSeconds(1), nanos::get);
             assertThat(echo(watch)).isEmpty();
-            for (int names = 1; names <= 10; names++) {
+            for (int names = 1; names <= 8; names++) {
                 other.listCoordinators("127.0.0.1:" + names);
                 // A coordinator that does not lead states nothing, and counts all the same.
                 watch.poll();
                 if (names != 2) {
-                    assertThat(echo(watch)).hasSize(names <= 8 ? names : 0);
+                    assertThat(echo(watch)).hasSize(names <= 7 ? names : 0);
                 }
             }
             nanos.set(Duration.ofHours(23).toNanos());
             assertThat(echo(watch)).isEmpty();
             nanos.set(Duration.ofHours(24).toNanos());
-            assertThat(echo(watch)).hasSize(10);
+            assertThat(echo(watch)).hasSize(8);
         }
     }
 

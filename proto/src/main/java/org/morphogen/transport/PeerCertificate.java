@@ -16,7 +16,7 @@ public final class PeerCertificate {
         SSLSession session = connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
         try {
             return session == null ? Optional.empty() : Optional.of(session.getPeerCertificates()[0]);
-        } catch (SSLPeerUnverifiedException _) {
+        } catch (SSLPeerUnverifiedException e) {
             return Optional.empty();
         }
     }

@@ -13,7 +13,7 @@ import org.morphogen.transport.Endpoint;
  */
 final class HostEcho {
     /** A view lists the coordinators that run, and three of them make seven lists. */
-    static final int MAX_LISTS = 8;
+    static final int MAX_LISTS = 7;
 
     static final Duration PERIOD = Duration.ofDays(1);
 
