@@ -1,0 +1,39 @@
+package org.morphogen.party.member;
+
+import java.util.concurrent.atomic.AtomicLong;
+import java.time.Duration;
+import org.morphogen.protocol.v1.Greeting;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.morphogen.protocol.v1.Problem;
+import org.junit.jupiter.api.Test;
+import org.morphogen.protocol.v1.ZooKeeperState;
+import static org.assertj.core.api.Assertions.assertThat;
+
+class SplitWatchTest {
+
+    private final AtomicLong nanos = new AtomicLong();
+    private final SplitWatch watch = new SplitWatch(nanos::get);
+
+    @Test
+    void twoLeadersAreReportedOnceAStoppedMachinesGreetingCannotExplainThem() {
+        assertThat(problemsAfter(0, 7, 8, 8)).isEmpty();
+        assertThat(problemsAfter(10, 7, 8, 8)).isEmpty();
+        assertThat(problemsAfter(2, 7, 8, 8))
+                .singleElement()
+                .asString()
+                .contains("ENSEMBLE_SPLIT", "pir1.a.example, against pir2.a.example and pir3.a.example");
+        assertThat(problemsAfter(1, 8, 8, 8)).isEmpty();
+    }
+
+    private List<Problem> problemsAfter(int seconds, long... epochs) {
+        nanos.addAndGet(Duration.ofSeconds(seconds).toNanos());
+        Map<Integer, Greeting> greetings = new HashMap<>();
+        for (long epoch : epochs) {
+            greetings.put(greetings.size() + 1, Greeting.newBuilder().setHasQuorum(true).setZookeeper(ZooKeeperState.newBuilder().setEpoch(epoch)).build());
+        }
+        return watch.problems(new Observation(Rosters.of(3), greetings, Optional.empty(), Optional.empty(), List.of()), _ -> false);
+    }
+}
