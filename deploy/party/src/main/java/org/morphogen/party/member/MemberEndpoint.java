@@ -140,6 +140,7 @@ final class MemberEndpoint extends MemberServiceGrpc.MemberServiceImplBase {
     }
 
     private Member named(String name) {
+if (!local.roster().has(local.self())) { throw MemberEntry.removal(); }
         return local.roster()
                 .named(name)
                 .orElseThrow(() -> FailureReason.REQUEST_INVALID.because(

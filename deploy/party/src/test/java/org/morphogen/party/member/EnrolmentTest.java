@@ -32,7 +32,9 @@ class EnrolmentTest {
 
     private static final PartyName PARTY = PartyName.parse("pir1.a.example");
 
-    private final FreePorts ports = new FreePorts();
+    private static final int AWAY = 9;
+
+private final FreePorts ports = new FreePorts();
     private final ClosingStack parts = new ClosingStack(_ -> {});
     private final AtomicReference<Roster> roster = new AtomicReference<>();
     private final Instant now = Instant.now();
@@ -56,7 +58,7 @@ class EnrolmentTest {
         roster.set(token.addTo(alone));
         election = parts.add(
                 new ServerSocket(MemberPort.ELECTION.of(issuer).port(), 50, InetAddress.getLoopbackAddress()));
-        EnrolmentEndpoint endpoint = new EnrolmentEndpoint(roster::get, roster::updateAndGet, _ -> {}, () -> now);
+        EnrolmentEndpoint endpoint = new EnrolmentEndpoint(roster::get, roster::updateAndGet, machine -> machine.getNumber() != AWAY, _ -> {}, () -> now);
         parts.add(
                 GrpcServers.server(
                                 MemberPort.SUPERVISOR.of(issuer),
@@ -114,7 +116,14 @@ class EnrolmentTest {
     }
 
     @Test
-    void theSecretGoesOnlyToTheCaThatTheTokenNames() throws IOException {
+void noMachineEnrolsWhileAMemberIsAway() throws IOException {
+roster.updateAndGet(before -> before.edit(next -> next.addMembers(Rosters.machine(AWAY))));
+
+assertThatThrownBy(() -> enrolment(token, now).complete(local(2), files())).hasMessageContaining("pir9.a.example does not answer");
+assertThat(roster.get().members()).hasSize(2);
+}
+
+@Test void theSecretGoesOnlyToTheCaThatTheTokenNames() throws IOException {
         Member impostor = issuer.toBuilder()
                 .setCa(new MemberFolder(folder.resolve("other")).ca())
                 .build();

@@ -1,5 +1,6 @@
 package org.morphogen.party.member;
 
+import org.morphogen.protocol.v1.Member;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -156,9 +157,7 @@ final class SimInvariants {
 
     /** No recovery begins while a placed node is merely away. */
     void starting(SimMachine leader, RecoveryStep step) {
-        require(
-                !leader.member.isIsolated()
-                        || !leader.isBehind
+        require(step instanceof RecoveryStep.Abandon || !leader.member.isIsolated() || !leader.isBehind
                         || leader.member.roster().nodeIds().size() == 1,
                 "A restored machine has begun a remedy while it is cut off.");
         if (step instanceof RecoveryStep.Fetch || step instanceof RecoveryStep.Publish) {
@@ -168,7 +167,7 @@ final class SimInvariants {
                     .ifPresent(newest -> require(
                             newest.nodeIds()
                                     .map(world::machine)
-                                    .filter(one -> leader.member.roster().has(one.entry))
+                                    .filter(one -> leader.member.roster().withCa(one.entry.getCa()).filter(entry -> entry.getState() != Member.State.SUSPENDED).isPresent())
                                     .allMatch(one -> one.isGone || answering.contains(one)),
                             "A recovery has begun while a node is merely away."));
         }

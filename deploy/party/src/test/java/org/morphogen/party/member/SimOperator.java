@@ -31,7 +31,7 @@ final class SimOperator {
     /** The operator knows which machine has been restored, and gives no command there. */
     void tick() {
         for (SimMachine console : world.remaining()) {
-            if (!console.isBehind && !console.isFull) {
+            if (!console.isBehind && !console.isFull && console.member.roster().has(console.entry)) {
                 console.run(() -> commands.removeIf(command -> command.test(console)));
             }
         }
@@ -49,7 +49,7 @@ final class SimOperator {
         world.machines.add(added);
         commands.add(console -> {
             if (!console.member.roster().hasRemoved(added.number)) {
-                if (!console.member.update(roster -> roster.enrol(entry))) {
+                if (!mayEnrol(console, entry) || !console.member.update(roster -> roster.enrol(entry))) {
                     return false;
                 }
                 added.isGone = false;
@@ -62,12 +62,22 @@ final class SimOperator {
         });
     }
 
-    /** Removes a machine, and with {@code --force} also those that are lost for good. */
+    private static boolean mayEnrol(SimMachine console, Member entry) {
+try {
+EnrolmentEndpoint.requireAllPresent(console.member.roster(), entry, machine -> console.member.greetings().containsKey(machine.getNumber()));
+return true;
+} catch (MorphogenException _) {
+return false;
+}
+}
+
+/** Removes a machine, and with {@code --force} also those that are lost for good. */
     void remove(SimMachine machine, boolean force) {
         commands.add(console -> {
             Roster roster = console.member.roster();
             if (!roster.has(machine.entry) || (!force && machine.isGone)) {
-                return roster.hasRemoved(machine.number) || !force;
+                // The command is repeated until every member knows of the removal.
+return !force || world.remaining().stream().allMatch(other -> other.member.written().hasRemoved(machine.number));
             }
             List<Member> named = roster.members().stream()
                     .filter(entry ->
@@ -80,7 +90,7 @@ final class SimOperator {
                 console.tell("removes " + machine + " by force");
                 console.member.change(Removals.force(named));
                 named.forEach(entry -> world.machine(entry.getNumber()).isGone = true);
-                return true;
+return false;
             }
             return change(console, Removals.begin(named));
         });

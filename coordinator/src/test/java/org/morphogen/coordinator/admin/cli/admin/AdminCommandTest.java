@@ -455,7 +455,7 @@ class AdminCommandTest {
         assertThat(run()).isEqualTo(2);
         assertThat(err)
                 .contains(
-                        "status, machines, token, remove, nodes, generations, publish, serve, abandon, adopt, save, restore, prune, approve, drain, renew, plan, changes, digests");
+                        "status, machines, token, suspend, remove, nodes, generations, publish, serve, abandon, adopt, save, restore, prune, approve, readmit, drain, renew, plan, changes, digests");
     }
 
     private int admin(String... arguments) {
