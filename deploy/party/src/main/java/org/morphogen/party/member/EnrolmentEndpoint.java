@@ -1,15 +1,15 @@
 package org.morphogen.party.member;
 
-import java.util.Optional;
-import java.util.function.Predicate;
 import io.grpc.stub.StreamObserver;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -36,14 +36,16 @@ final class EnrolmentEndpoint extends EnrolmentServiceGrpc.EnrolmentServiceImplB
     private final Supplier<Roster> roster;
     private final Function<UnaryOperator<Roster>, Roster> update;
     private final Predicate<Member> isPresent;
-private final Consumer<Reminder> reminders;
+    private final Consumer<Reminder> reminders;
     private final InstantSource clock;
 
     EnrolmentEndpoint(
             Supplier<Roster> roster,
             Function<UnaryOperator<Roster>, Roster> update,
-            Predicate<Member> isPresent, Consumer<Reminder> reminders, InstantSource clock) {
-this.isPresent = isPresent;
+            Predicate<Member> isPresent,
+            Consumer<Reminder> reminders,
+            InstantSource clock) {
+        this.isPresent = isPresent;
         this.reminders = reminders;
         this.roster = roster;
         this.update = update;
@@ -72,7 +74,7 @@ this.isPresent = isPresent;
             requireValid(machine);
             // A conflict explains more than the ports of the machine that it conflicts with.
             var _ = roster.get().enrol(machine);
-requireAllPresent(roster.get(), machine, isPresent);
+            requireAllPresent(roster.get(), machine, isPresent);
             PortCheck.requireListening(machine);
             reply.onNext(update.apply(stored -> {
                         MemberToken.require(stored, request.getSecret(), clock.instant());
@@ -89,14 +91,16 @@ requireAllPresent(roster.get(), machine, isPresent);
     }
 
     /** A member that misses an enrolment could later refound the party without the new machine, which it would never trust. */
-static void requireAllPresent(Roster roster, Member machine, Predicate<Member> isPresent) {
-Optional<Member> away = roster.active().stream().filter(isPresent.negate()).findFirst();
-if (away.isPresent() && !roster.has(machine)) {
-throw FailureReason.REQUEST_INVALID.because("The member " + away.get().getName() + " does not answer. Start it first, or remove it if it is lost for good.");
-}
-}
+    static void requireAllPresent(Roster roster, Member machine, Predicate<Member> isPresent) {
+        Optional<Member> away =
+                roster.active().stream().filter(isPresent.negate()).findFirst();
+        if (away.isPresent() && !roster.has(machine)) {
+            throw FailureReason.REQUEST_INVALID.because("The member "
+                    + away.get().getName() + " does not answer. Start it first, or remove it if it is lost for good.");
+        }
+    }
 
-/** One malformed entry would break the bundle or the layout on every member. */
+    /** One malformed entry would break the bundle or the layout on every member. */
     private static void requireValid(Member machine) {
         try {
             X509Certificate ca = (X509Certificate) CertificateFactory.getInstance("X.509")

@@ -26,7 +26,7 @@ record EnsemblePolicy(Mode mode, Roster started, boolean isConfirmed, Remedy pen
         CONNECTED,
         /** It votes alone and talks to none, since no other member has said that its records are the latest. */
         ISOLATED,
-        /** It neither votes nor talks to others, until they have a quorum that it can join. */
+        /** It neither votes nor talks to others, until it has heard from them that it may. */
         WAITING
     }
 
@@ -69,13 +69,14 @@ record EnsemblePolicy(Mode mode, Roster started, boolean isConfirmed, Remedy pen
         if (!now.isCurrent()) {
             return now.othersHaveQuorum() && !now.own().isOutdated(now.roster()) ? Mode.CONNECTED : Mode.WAITING;
         }
-        if (isConfirmed || now.isAlone() || !now.mayVoteAlone()) {
+        if (isConfirmed || now.isAlone()) {
             return Mode.CONNECTED;
         }
         if (now.others().isEmpty()) {
-            return Mode.ISOLATED;
+            // Even one of several voters waits, since another server might tell it of a layout in which it votes alone.
+            return now.mayVoteAlone() ? Mode.ISOLATED : Mode.WAITING;
         }
-        return now.isOvertaken() ? Mode.WAITING : Mode.CONNECTED;
+        return now.mayVoteAlone() && now.isOvertaken() ? Mode.WAITING : Mode.CONNECTED;
     }
 
     /**

@@ -109,7 +109,9 @@ record EnsembleSurvey(Roster roster, Member self, EnsembleFacts own, boolean has
                         || (away.size() == 1
                                 && own.claim() > 0
                                 && !away.equals(numbers(roster.voters()))
-                                && !(isCurrent() && away.equals(own.voters()))));
+                                && !(isCurrent()
+                                        && away.equals(own.voters())
+                                        && numbers(roster.active()).containsAll(away))));
     }
 
     /** Returns the number of an ensemble that outranks all servers which are present. */

@@ -144,7 +144,9 @@ public final class LocalMember implements AutoCloseable {
                         tls,
                         List.of(new EnrolmentEndpoint(
                                 this::roster,
-                                this::update, this::isPresent, reminder -> reminders.orElseThrow().accept(reminder, roster()),
+                                this::update,
+                                this::isPresent,
+                                reminder -> reminders.orElseThrow().accept(reminder, roster()),
                                 InstantSource.system())),
                         List.of(new MemberEndpoint(this)),
                         Thread::startVirtualThread)

@@ -140,7 +140,9 @@ final class MemberEndpoint extends MemberServiceGrpc.MemberServiceImplBase {
     }
 
     private Member named(String name) {
-if (!local.roster().has(local.self())) { throw MemberEntry.removal(); }
+        if (!local.roster().has(local.self())) {
+            throw MemberEntry.removal();
+        }
         return local.roster()
                 .named(name)
                 .orElseThrow(() -> FailureReason.REQUEST_INVALID.because(

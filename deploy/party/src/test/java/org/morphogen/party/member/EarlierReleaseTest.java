@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.morphogen.fixture.FolderArchive;
+import org.morphogen.protocol.v1.Greeting;
 import org.morphogen.protocol.v1.Member;
 import org.morphogen.protocol.v1.MemberTokenRecord;
 import org.morphogen.transport.Endpoint;
@@ -74,7 +75,12 @@ class EarlierReleaseTest {
     private static void requireSameEnsemble(Path data, MemberFolder files, Roster roster, Member self)
             throws IOException {
         EnsembleFolder ensemble = new EnsembleFolder(data);
-        EnsembleSurvey survey = new EnsembleSurvey(roster, self, ensemble.facts(false), false, Map.of());
+        EnsembleSurvey survey = new EnsembleSurvey(
+                roster,
+                self,
+                ensemble.facts(false),
+                false,
+                Map.of(self.getNumber() % 3 + 1, Greeting.getDefaultInstance()));
         EnsemblePolicy policy = EnsemblePolicy.beforeStart(roster).start(survey);
         assertThat(EnsemblePolicy.foundsAtStart(survey)).isFalse();
         assertThat(policy.mode()).isEqualTo(EnsemblePolicy.Mode.CONNECTED);

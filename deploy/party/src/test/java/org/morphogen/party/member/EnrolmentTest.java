@@ -34,7 +34,7 @@ class EnrolmentTest {
 
     private static final int AWAY = 9;
 
-private final FreePorts ports = new FreePorts();
+    private final FreePorts ports = new FreePorts();
     private final ClosingStack parts = new ClosingStack(_ -> {});
     private final AtomicReference<Roster> roster = new AtomicReference<>();
     private final Instant now = Instant.now();
@@ -58,7 +58,8 @@ private final FreePorts ports = new FreePorts();
         roster.set(token.addTo(alone));
         election = parts.add(
                 new ServerSocket(MemberPort.ELECTION.of(issuer).port(), 50, InetAddress.getLoopbackAddress()));
-        EnrolmentEndpoint endpoint = new EnrolmentEndpoint(roster::get, roster::updateAndGet, machine -> machine.getNumber() != AWAY, _ -> {}, () -> now);
+        EnrolmentEndpoint endpoint = new EnrolmentEndpoint(
+                roster::get, roster::updateAndGet, machine -> machine.getNumber() != AWAY, _ -> {}, () -> now);
         parts.add(
                 GrpcServers.server(
                                 MemberPort.SUPERVISOR.of(issuer),
@@ -116,14 +117,16 @@ private final FreePorts ports = new FreePorts();
     }
 
     @Test
-void noMachineEnrolsWhileAMemberIsAway() throws IOException {
-roster.updateAndGet(before -> before.edit(next -> next.addMembers(Rosters.machine(AWAY))));
+    void noMachineEnrolsWhileAMemberIsAway() throws IOException {
+        roster.updateAndGet(before -> before.edit(next -> next.addMembers(Rosters.machine(AWAY))));
 
-assertThatThrownBy(() -> enrolment(token, now).complete(local(2), files())).hasMessageContaining("pir9.a.example does not answer");
-assertThat(roster.get().members()).hasSize(2);
-}
+        assertThatThrownBy(() -> enrolment(token, now).complete(local(2), files()))
+                .hasMessageContaining("pir9.a.example does not answer");
+        assertThat(roster.get().members()).hasSize(2);
+    }
 
-@Test void theSecretGoesOnlyToTheCaThatTheTokenNames() throws IOException {
+    @Test
+    void theSecretGoesOnlyToTheCaThatTheTokenNames() throws IOException {
         Member impostor = issuer.toBuilder()
                 .setCa(new MemberFolder(folder.resolve("other")).ca())
                 .build();

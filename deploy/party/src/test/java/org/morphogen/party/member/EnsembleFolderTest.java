@@ -56,7 +56,19 @@ class EnsembleFolderTest {
 
         record(ZXID);
         accept("10100100000007", Rosters.of(3));
+        greet(2, false, 0);
         assertThat(startLayout(Rosters.of(2), 1).voters()).containsExactly(1, 2, 3);
+    }
+
+    @Test
+    void oneOfSeveralVotersWaitsUntilItHasHeardAMemberAndKeepsItsLayoutMeanwhile() throws IOException {
+        record(ZXID);
+        accept("10100100000007", Rosters.of(3));
+        assertThat(startLayout(Rosters.of(3), 1).voters()).doesNotContain(1);
+        assertThat(mode).isEqualTo(Mode.WAITING);
+
+        greet(2, false, ZXID + 1);
+        assertThat(startLayout(Rosters.of(3), 1).voters()).containsExactly(1, 2, 3);
     }
 
     @Test
@@ -136,6 +148,7 @@ class EnsembleFolderTest {
     void aMoveChangesTheAddressesOfTheLayoutAndNothingElse() throws IOException {
         record(ZXID);
         accept("10100100000007", Rosters.of(3));
+        greet(3, false, ZXID);
         Roster moved = Rosters.of(3)
                 .withMove(machine(2).toBuilder().setHost("10.9.9.2").setMoves(1).build());
 

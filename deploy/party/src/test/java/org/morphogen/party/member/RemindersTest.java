@@ -1,12 +1,13 @@
 package org.morphogen.party.member;
 
-import java.io.IOException;
-import java.nio.file.Path;
-import org.morphogen.protocol.v1.Reminder;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.morphogen.party.member.Rosters.machine;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.protocol.v1.Reminder;
 
 class RemindersTest {
 
@@ -23,7 +24,11 @@ class RemindersTest {
         Reminder kept = open("second").of(machine(1)).orElseThrow();
 
         first.accept(kept.toBuilder().setSeal(second.seal(kept.getRoster())).build(), Rosters.of(1));
-        first.accept(kept.toBuilder().setRoster(Rosters.of(4).record().toByteString()).build(), Rosters.of(1));
+        first.accept(
+                kept.toBuilder()
+                        .setRoster(Rosters.of(4).record().toByteString())
+                        .build(),
+                Rosters.of(1));
         first.accept(kept, later.without(machine(3)));
         assertThat(first.take()).isEmpty();
 

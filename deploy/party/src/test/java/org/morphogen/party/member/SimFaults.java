@@ -205,7 +205,10 @@ record SimFaults(Simulation simulation, SimWorld world) {
                 && !world.originals.containsKey(machine.number)
                 && !machine.isFull
                 && machine.node.late.isEmpty()
-                && world.remaining().stream().anyMatch(other -> other.member.reminders.containsKey(machine.number) && machine.member.roster().active().stream().anyMatch(entry -> entry.getNumber() == other.number));
+                && world.remaining().stream()
+                        .anyMatch(other -> other.member.reminders.containsKey(machine.number)
+                                && machine.member.roster().active().stream()
+                                        .anyMatch(entry -> entry.getNumber() == other.number));
     }
 
     /** A copy starts at another address while the original is off. Later the original starts too, and greets the members. */

@@ -1,6 +1,5 @@
 package org.morphogen.party.member;
 
-import org.morphogen.protocol.v1.Member;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -15,6 +14,7 @@ import org.morphogen.coordinator.generation.records.GenerationRecord;
 import org.morphogen.coordinator.generation.records.PlacedGeneration;
 import org.morphogen.coordinator.upkeep.recovery.RecoveryStep;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.protocol.v1.Member;
 import org.morphogen.protocol.v1.RosterRecord;
 
 /** What must hold in every story. It judges by the model's disks and links, and never by what the product derives from them. */
@@ -157,7 +157,10 @@ final class SimInvariants {
 
     /** No recovery begins while a placed node is merely away. */
     void starting(SimMachine leader, RecoveryStep step) {
-        require(step instanceof RecoveryStep.Abandon || !leader.member.isIsolated() || !leader.isBehind
+        require(
+                step instanceof RecoveryStep.Abandon
+                        || !leader.member.isIsolated()
+                        || !leader.isBehind
                         || leader.member.roster().nodeIds().size() == 1,
                 "A restored machine has begun a remedy while it is cut off.");
         if (step instanceof RecoveryStep.Fetch || step instanceof RecoveryStep.Publish) {
@@ -167,7 +170,11 @@ final class SimInvariants {
                     .ifPresent(newest -> require(
                             newest.nodeIds()
                                     .map(world::machine)
-                                    .filter(one -> leader.member.roster().withCa(one.entry.getCa()).filter(entry -> entry.getState() != Member.State.SUSPENDED).isPresent())
+                                    .filter(one -> leader.member
+                                            .roster()
+                                            .withCa(one.entry.getCa())
+                                            .filter(entry -> entry.getState() != Member.State.SUSPENDED)
+                                            .isPresent())
                                     .allMatch(one -> one.isGone || answering.contains(one)),
                             "A recovery has begun while a node is merely away."));
         }

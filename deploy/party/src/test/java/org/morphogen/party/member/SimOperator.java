@@ -63,21 +63,26 @@ final class SimOperator {
     }
 
     private static boolean mayEnrol(SimMachine console, Member entry) {
-try {
-EnrolmentEndpoint.requireAllPresent(console.member.roster(), entry, machine -> console.member.greetings().containsKey(machine.getNumber()));
-return true;
-} catch (MorphogenException _) {
-return false;
-}
-}
+        try {
+            EnrolmentEndpoint.requireAllPresent(
+                    console.member.roster(),
+                    entry,
+                    machine -> console.member.greetings().containsKey(machine.getNumber()));
+            return true;
+        } catch (MorphogenException _) {
+            return false;
+        }
+    }
 
-/** Removes a machine, and with {@code --force} also those that are lost for good. */
+    /** Removes a machine, and with {@code --force} also those that are lost for good. */
     void remove(SimMachine machine, boolean force) {
         commands.add(console -> {
             Roster roster = console.member.roster();
             if (!roster.has(machine.entry) || (!force && machine.isGone)) {
                 // The command is repeated until every member knows of the removal.
-return !force || world.remaining().stream().allMatch(other -> other.member.written().hasRemoved(machine.number));
+                return !force
+                        || world.remaining().stream()
+                                .allMatch(other -> other.member.written().hasRemoved(machine.number));
             }
             List<Member> named = roster.members().stream()
                     .filter(entry ->
@@ -90,7 +95,7 @@ return !force || world.remaining().stream().allMatch(other -> other.member.writt
                 console.tell("removes " + machine + " by force");
                 console.member.change(Removals.force(named));
                 named.forEach(entry -> world.machine(entry.getNumber()).isGone = true);
-return false;
+                return false;
             }
             return change(console, Removals.begin(named));
         });

@@ -1,16 +1,17 @@
 package org.morphogen.party.member;
 
-import java.util.concurrent.atomic.AtomicLong;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.time.Duration;
-import org.morphogen.protocol.v1.Greeting;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.morphogen.protocol.v1.Problem;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.morphogen.protocol.v1.Greeting;
+import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.ZooKeeperState;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class SplitWatchTest {
 
@@ -32,8 +33,14 @@ class SplitWatchTest {
         nanos.addAndGet(Duration.ofSeconds(seconds).toNanos());
         Map<Integer, Greeting> greetings = new HashMap<>();
         for (long epoch : epochs) {
-            greetings.put(greetings.size() + 1, Greeting.newBuilder().setHasQuorum(true).setZookeeper(ZooKeeperState.newBuilder().setEpoch(epoch)).build());
+            greetings.put(
+                    greetings.size() + 1,
+                    Greeting.newBuilder()
+                            .setHasQuorum(true)
+                            .setZookeeper(ZooKeeperState.newBuilder().setEpoch(epoch))
+                            .build());
         }
-        return watch.problems(new Observation(Rosters.of(3), greetings, Optional.empty(), Optional.empty(), List.of()), _ -> false);
+        return watch.problems(
+                new Observation(Rosters.of(3), greetings, Optional.empty(), Optional.empty(), List.of()), _ -> false);
     }
 }
