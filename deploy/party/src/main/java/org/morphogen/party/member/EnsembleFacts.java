@@ -19,8 +19,6 @@ import org.morphogen.protocol.v1.Member;
 record EnsembleFacts(
         long version, Optional<EnsembleLayout> layout, List<Long> epochs, long zxid, OptionalLong isolatedAt) {
 
-    static final EnsembleFacts EMPTY = new EnsembleFacts(0, Optional.empty(), List.of(), 0, OptionalLong.empty());
-
     /** Each founding starts a new range of ZooKeeper's epochs, so that its layout and records outrank all earlier ones. */
     static final int EPOCH_BITS = 12;
 

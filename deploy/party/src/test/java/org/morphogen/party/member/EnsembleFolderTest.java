@@ -11,6 +11,8 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Properties;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.server.Request;
@@ -164,7 +166,8 @@ class EnsembleFolderTest {
 
         Path aside = folder.setAside().orElseThrow();
 
-        assertThat(folder.facts(false)).isEqualTo(EnsembleFacts.EMPTY);
+        assertThat(folder.facts(false))
+                .isEqualTo(new EnsembleFacts(0, Optional.empty(), List.of(), 0, OptionalLong.empty()));
         assertThat(folder.setAside()).isEmpty();
         assertThat(aside).isNotEmptyDirectory();
     }
