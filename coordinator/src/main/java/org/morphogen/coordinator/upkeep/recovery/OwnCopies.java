@@ -39,6 +39,7 @@ public record OwnCopies(
      * What a copy must be to help.
      *
      * @param first the snapshot that the lost generation began with. A copy from before that has nothing in common with the other party
+     * @param earlier the first snapshots of the generations that were served instead, if the lost one was still loading
      * @param ownsLibrary whether every snapshot in the library is the party's own, so that any will do if that is unknown
      * @param head the block that the party had reached
      * @param stuckAt the block to which a copy has already been brought, and where it is stuck; -1 without one
@@ -48,14 +49,23 @@ public record OwnCopies(
     record Need(
             Loss loss,
             Optional<Bytes32> first,
+            List<Bytes32> earlier,
             boolean ownsLibrary,
             long head,
             long stuckAt,
             long newest,
             long matrixBytes) {
         boolean isOfGeneration(Bytes32 digest, Manifest copy) {
-            return first.equals(
-                    Optional.of(copy.saved().map(saved -> saved.first()).orElse(digest)));
+            return first.equals(Optional.of(firstOf(digest, copy))) || isBeforeRenewal(digest, copy);
+        }
+
+        boolean isBeforeRenewal(Bytes32 digest, Manifest copy) {
+            Bytes32 own = firstOf(digest, copy);
+            return earlier.contains(own) && !first.equals(Optional.of(own));
+        }
+
+        private static Bytes32 firstOf(Bytes32 digest, Manifest copy) {
+            return copy.saved().map(saved -> saved.first()).orElse(digest);
         }
     }
 
@@ -77,6 +87,7 @@ public record OwnCopies(
                 .map(own -> remedy(
                         "its snapshot " + own.folder().getFileName(),
                         WayBack.Source.SNAPSHOT,
+                        own.digest(),
                         own.manifest(),
                         need,
                         _ -> Optional.of(own)));
@@ -117,7 +128,7 @@ public record OwnCopies(
     private Remedy restore(BackupFetch.Described backup, Need need) {
         String name = "the backup " + backup.name();
         long bytes = backup.manifest().matrixBytes();
-        Remedy remedy = remedy(name, WayBack.Source.BACKUP, backup.manifest(), need, progress -> {
+        Remedy remedy = remedy(name, WayBack.Source.BACKUP, backup.digest(), backup.manifest(), need, progress -> {
             progress.notice(need.loss().clause() + ", so the party is restoring its backup " + backup.name() + ".");
             progress.step(name, RecoveryProgress.FETCHING);
             Path out = folders.download(backup.digest().hex(), bytes).resolve("snapshot");
@@ -136,11 +147,16 @@ public record OwnCopies(
         }
     }
 
-    private Remedy remedy(String name, WayBack.Source source, Manifest copy, Need need, Remedy.Work work) {
-        Duration time = source.time(copy.matrixBytes(), need.newest() - block(copy));
+    private Remedy remedy(
+            String name, WayBack.Source source, Bytes32 digest, Manifest copy, Need need, Remedy.Work work) {
+        WayBack way = new WayBack(name, source.time(copy.matrixBytes(), need.newest() - block(copy)), Optional.empty());
         Optional<String> problem = block(copy) >= need.newest() ? Optional.empty() : nextBlockProblem.apply(copy);
         return problem.map(why -> Remedy.blocked(WayBack.closed(name, "The block after it cannot be read. " + why)))
-                .orElse(new Remedy(new WayBack(name, time, Optional.empty()), work));
+                .orElse(new Remedy(
+                        need.isBeforeRenewal(digest, copy)
+                                ? way.beforeRenewal(Math.max(copy.matrixBytes(), need.matrixBytes()))
+                                : way,
+                        work));
     }
 
     private static long block(Manifest copy) {

@@ -153,6 +153,22 @@ public record Situation(
                                 .orElse(-1L))));
     }
 
+    /**
+     * Returns the earlier generations that may have been served last instead. If only the nodes tell of {@link #last}, and
+     * it has not passed the rows that they keep of an earlier one, it may be a renewal that was still loading.
+     */
+    public List<GenerationRecord> perhapsLast() {
+        return last()
+                .filter(last -> served.isEmpty()
+                        && last.kept().filter(own -> own.assignment().isEmpty()).isPresent())
+                .stream()
+                .flatMap(last -> generations.stream().filter(earlier -> earlier.generation() < last.generation()))
+                .filter(earlier -> earlier.kept()
+                        .filter(kept -> !kept.replaced() && kept.block() >= head())
+                        .isPresent())
+                .toList();
+    }
+
     /** Returns the block that is served, or was when the party gave its generation up; 0 if that is unknown. */
     public long head() {
         return served.map(PlacedGeneration::block)

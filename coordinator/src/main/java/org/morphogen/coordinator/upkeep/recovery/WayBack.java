@@ -21,6 +21,14 @@ public record WayBack(String name, Duration time, Optional<String> obstacle) {
         return new WayBack(name, NEVER, Optional.of(why));
     }
 
+    /**
+     * Returns this way for a copy from before a renewal that may have served. The party would then have to fetch the renewal
+     * from the other party, so that rejoining and all later copies come first.
+     */
+    public WayBack beforeRenewal(long matrixBytes) {
+        return new WayBack(name, time.plus(Source.OTHER_PARTY.time(matrixBytes, 0)), obstacle);
+    }
+
     /** How fast each source yields verified rows. Nodes load them equally fast from all, so that time is left out. */
     public enum Source {
         KEPT_ROWS(Long.MAX_VALUE, Duration.ZERO),

@@ -63,8 +63,12 @@ public record WaysBack(
                 .ifPresent(time -> ways.add(new Remedy(
                         new WayBack("the rows that its nodes have kept", time, Optional.empty()),
                         _ -> Optional.empty())));
-        ways.addAll(
-                own.list(new OwnCopies.Need(loss, first, now.hasPublished(), head, impassableBlock(), newest, bytes)));
+        List<Bytes32> earlier = now.perhapsLast().stream()
+                .filter(_ -> loss != Loss.RECORDS)
+                .map(record -> record.first().digest())
+                .toList();
+        ways.addAll(own.list(
+                new OwnCopies.Need(loss, first, earlier, now.hasPublished(), head, impassableBlock(), newest, bytes)));
         ways.add(rejoin.plan(
                 new Rejoin.Terms(loss, head, new RejoinRules(manifests), memoryBytes(now), view.getChainId()), bytes));
         return ways;

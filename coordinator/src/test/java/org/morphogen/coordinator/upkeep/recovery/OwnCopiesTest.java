@@ -1,11 +1,13 @@
 package org.morphogen.coordinator.upkeep.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.common.io.MoreFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -15,6 +17,7 @@ import org.morphogen.coordinator.TestSnapshots;
 import org.morphogen.coordinator.cluster.transfer.SnapshotLibrary;
 import org.morphogen.coordinator.store.SnapshotStore;
 import org.morphogen.coordinator.upkeep.backup.BackupFetch;
+import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.SnapshotDirectory;
 
 class OwnCopiesTest {
@@ -26,6 +29,7 @@ class OwnCopiesTest {
     private Path root;
 
     private Optional<String> nextBlockProblem = Optional.empty();
+    private List<Bytes32> earlier = List.of();
 
     @Test
     void onlyWholeSnapshotsOfTheLostGenerationCount() throws IOException {
@@ -50,6 +54,19 @@ class OwnCopiesTest {
 
         Files.delete(own.path(own.manifest().tables().getFirst().chunk(0, 0).file()));
         assertThat(ways(Optional.empty(), Loss.ROWS, own)).isEmpty();
+    }
+
+    @Test
+    void aCopyFromBeforeARenewalThatMayNotHaveServedComesAfterARejoin() throws IOException {
+        SnapshotDirectory before = TestSnapshots.write(root, "before", 1);
+        SnapshotDirectory renewed = TestSnapshots.write(root, "renewed", 2);
+        TestSnapshots.write(root, "unrelated", 3);
+        earlier = List.of(before.digest(), renewed.digest());
+        Duration rejoin = WayBack.Source.OTHER_PARTY.time(MAINNET, 0);
+
+        assertThat(ways(Optional.empty(), Loss.GENERATION, renewed))
+                .extracting(WayBack::name, way -> way.time().compareTo(rejoin) >= 0)
+                .containsExactlyInAnyOrder(tuple("its snapshot renewed", false), tuple("its snapshot before", true));
     }
 
     @Test
@@ -95,7 +112,9 @@ class OwnCopiesTest {
 
     private List<WayBack> ways(Optional<BackupFetch> backups, Loss loss, SnapshotDirectory first) {
         return new OwnCopies(folders(), backups, _ -> nextBlockProblem)
-                .list(new OwnCopies.Need(loss, Optional.of(first.digest()), false, 100, stuckAt, 110, MAINNET)).stream()
+                        .list(new OwnCopies.Need(
+                                loss, Optional.of(first.digest()), earlier, false, 100, stuckAt, 110, MAINNET))
+                        .stream()
                         .map(Remedy::way)
                         .toList();
     }

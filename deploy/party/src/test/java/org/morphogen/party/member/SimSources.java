@@ -95,14 +95,27 @@ final class SimSources {
         long stuckAt = now.stagedStuckAt().orElse(-1);
         Optional<Bytes32> lost = (loss == Loss.RECORDS ? world.lastView.map(PlacedGeneration::record) : now.last())
                 .map(GenerationRecord::digest);
-        ownSnapshots(machine, lost)
+        List<Optional<Bytes32>> generations = Stream.concat(
+                        Stream.of(lost),
+                        now.perhapsLast().stream()
+                                .filter(_ -> loss != Loss.RECORDS)
+                                .map(earlier -> Optional.of(earlier.digest())))
+                .toList();
+        generations.stream()
+                .flatMap(generation -> ownSnapshots(machine, generation))
+                .distinct()
                 .filter(own -> own.block() > stuckAt)
                 .filter(own -> !loss.leavesRows() || own.block() > now.head())
                 .sorted(Comparator.comparingLong(own -> -own.block()))
                 .limit(3)
                 .forEach(own -> ways.add(copy(name(own), WayBack.Source.SNAPSHOT, own, false)));
-        backup.filter(copy -> !loss.leavesRows() && belongs(copy, lost) && copy.block() > stuckAt)
+        backup.filter(copy -> !loss.leavesRows() && copy.block() > stuckAt)
+                .filter(copy -> generations.stream().anyMatch(generation -> belongs(copy, generation)))
                 .ifPresent(copy -> ways.add(copy(BACKUP, WayBack.Source.BACKUP, copy, backupOutages > 0)));
+        ways.replaceAll(remedy -> remedy.snapshot()
+                .filter(copy -> !belongs(copy, lost) && generations.stream().anyMatch(other -> belongs(copy, other)))
+                .map(_ -> new Remedy(remedy.way().beforeRenewal(MATRIX_BYTES), remedy.source(), remedy.snapshot()))
+                .orElse(remedy));
         ways.add(
                 hasOtherParty
                         ? way(

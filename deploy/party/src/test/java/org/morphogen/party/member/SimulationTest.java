@@ -33,10 +33,11 @@ class SimulationTest {
 
     /**
      * In order: kept rows turn up after a recovery has missed them; the only member that knows a new machine is removed; the
-     * records lack a move of rows; two voters lose their records at once; a new machine with records is left unknown.
+     * records lack a move of rows; two voters lose their records at once; a new machine with records is left unknown; the
+     * records and rows are lost while a renewal loads.
      */
     @ParameterizedTest
-    @ValueSource(longs = {11_769, 13_051, 72_399, 78_842, 89_071})
+    @ValueSource(longs = {11_769, 13_051, 72_399, 78_842, 89_071, 92_891})
     void rareStoriesKeepTheInvariants(long seed) {
         assertThat(failure(seed)).isEmpty();
     }
