@@ -179,6 +179,8 @@ final class GpuSpeedMeter implements AutoCloseable {
     private double withMemory(long bytes, Work work) {
         long address = driver.allocate(bytes);
         try {
+            // The content does not matter, but compute-sanitizer reports every read of memory that was never written.
+            driver.zero(address, bytes, stream);
             return work.with(address);
         } finally {
             driver.free(address);
