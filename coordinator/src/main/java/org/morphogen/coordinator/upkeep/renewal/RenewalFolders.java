@@ -119,9 +119,11 @@ record RenewalFolders(Path directory) {
         try (Stream<Path> all = Files.list(directory)) {
             folders = all.toList();
         }
+        // A party that has gone back to the generation before a renewal has retired the very snapshot that is due.
+        List<Path> needed = List.of(fetched(missed), next(missed), next(due));
         for (Path folder : folders) {
             Matcher own = OWN.matcher(String.valueOf(folder.getFileName()));
-            if (own.matches() && !folder.equals(fetched(missed))) {
+            if (own.matches() && !needed.contains(folder)) {
                 boolean hasManifest = own.group(1).equals("renewed") && !".unfinished".equals(own.group(4));
                 long block = Long.parseLong(own.group(2));
                 if (hasManifest ? isOver(folder, isOver, block < served) : block != due) {

@@ -17,6 +17,20 @@ class RenewalFoldersTest {
     Path snapshots;
 
     @Test
+    void aRetiredSnapshotStaysWhileItsRenewalIsDueAgain() throws IOException {
+        for (int block : List.of(10, 20, 30)) {
+            TestSnapshots.write(snapshots, "renewed-" + block, block);
+        }
+        RenewalFolders folders = new RenewalFolders(snapshots);
+
+        folders.tidy(5, 30, 20, _ -> true);
+
+        assertThat(folders.next(10)).doesNotExist();
+        assertThat(folders.next(20)).exists();
+        assertThat(folders.next(30)).exists();
+    }
+
+    @Test
     void onlyWhatARenewalMadeAndIsOverIsDeleted() throws IOException {
         Bytes32 retired = TestSnapshots.write(snapshots, "renewed-10", 1).digest();
         TestSnapshots.write(snapshots, "renewed-10.fetching", 1);
