@@ -82,7 +82,9 @@ public record OwnCopies(
                 .filter(own -> block(own.manifest()) > need.stuckAt())
                 .filter(own -> !need.loss().leavesRows() || block(own.manifest()) > need.head())
                 .filter(own -> own.manifest().files().stream().allMatch(file -> Files.exists(own.path(file))))
-                .sorted(Comparator.comparingLong(own -> -block(own.manifest())))
+                .sorted(Comparator.comparing(
+                                (SnapshotDirectory own) -> need.isBeforeRenewal(own.digest(), own.manifest()))
+                        .thenComparingLong(own -> -block(own.manifest())))
                 .limit(MAX_SNAPSHOTS)
                 .map(own -> remedy(
                         "its snapshot " + own.folder().getFileName(),

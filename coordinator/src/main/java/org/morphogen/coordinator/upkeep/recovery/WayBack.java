@@ -23,10 +23,11 @@ public record WayBack(String name, Duration time, Optional<String> obstacle) {
 
     /**
      * Returns this way for a copy from before a renewal that may have served. The party would then have to fetch the renewal
-     * from the other party, so that rejoining and all later copies come first.
+     * from the other party. With a day on top, rejoining and later copies come first, and are retried for hours if they fail.
      */
     public WayBack beforeRenewal(long matrixBytes) {
-        return new WayBack(name, time.plus(Source.OTHER_PARTY.time(matrixBytes, 0)), obstacle);
+        return new WayBack(
+                name, time.plus(Source.OTHER_PARTY.time(matrixBytes, 0)).plusDays(1), obstacle);
     }
 
     /** How fast each source yields verified rows. Nodes load them equally fast from all, so that time is left out. */

@@ -70,6 +70,20 @@ class OwnCopiesTest {
     }
 
     @Test
+    void aCopyFromBeforeARenewalWaitsForHoursWhileARejoinFails() {
+        WayBack before = new WayBack("before", Duration.ZERO, Optional.empty()).beforeRenewal(0);
+        WayBack rejoin = new WayBack("rejoin", WayBack.Source.OTHER_PARTY.time(0, 0), Optional.empty());
+        Attempts failed = Attempts.NONE.after("rejoin", Optional.of("It has restarted."), 0, 0);
+
+        assertThat(failed.choose(List.of(before, rejoin), 0, Duration.ofHours(2).toNanos()))
+                .contains(rejoin);
+        assertThat(failed.choose(List.of(before, rejoin), 0, Duration.ofHours(3).toNanos()))
+                .contains(before);
+        assertThat(Attempts.NONE.choose(List.of(before, WayBack.closed("rejoin", "It is off.")), 0, 0))
+                .contains(before);
+    }
+
+    @Test
     void aStoreThatCannotBeListedStillComesBeforeARejoin() throws IOException {
         SnapshotDirectory lost = TestSnapshots.write(Files.createDirectory(root.resolve("elsewhere")), "lost", 1);
         String missing = root.resolve("unmounted").toString();
