@@ -54,6 +54,6 @@ export class FreshnessRule {
       ? undefined
       : `The latest block, ${number}, is dated ${new Date(time * 1000).toISOString()}, more than ${this.maxAgeSeconds} s ` +
           `ago by this machine's clock, which says ${new Date(nowMillis).toISOString()}. If that is wrong, correct ` +
-          'the clock. Otherwise the chain, a party or the source of headers has stalled.';
+          'the clock. Otherwise a party is still catching up, or the chain, a party or the source of headers has stalled.';
   }
 }

@@ -39,7 +39,7 @@ public record FreshnessRule(Duration maxAge, String ifAgeIsUnknown) {
         return time.filter(known -> Duration.between(known, now).compareTo(maxAge) > 0)
                 .map(known -> "The latest block, " + number + ", is dated " + known.truncatedTo(ChronoUnit.SECONDS)
                         + ", more than " + maxAge.toSeconds() + " s ago by this machine's clock, which says "
-                        + now.truncatedTo(ChronoUnit.SECONDS) + ". If that is wrong, correct the clock. Otherwise the"
-                        + " chain, a party or the source of headers has stalled.");
+                        + now.truncatedTo(ChronoUnit.SECONDS) + ". If that is wrong, correct the clock. Otherwise a"
+                        + " party is still catching up, or the chain, a party or the source of headers has stalled.");
     }
 }
