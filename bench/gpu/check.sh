@@ -41,8 +41,9 @@ if command -v compute-sanitizer >/dev/null; then
             "$here/runtime/bin/java" --add-modules jdk.incubator.vector --enable-native-access=ALL-UNNAMED -Xint \
             -cp "$here/lib/*" org.morphogen.bench.launch.Main gpu $small >"$here/$tool.txt" 2>&1
         ended=$?
-        # racecheck outlasts the limit even on an H200. The sanitizer marks its banner and its findings alike.
-        if [ $ended = 124 ] && [ "$(grep -c '^=========' "$here/$tool.txt")" = 1 ]; then
+        # racecheck and initcheck outlast the limit even on an H200. The sanitizer marks its banner and its findings alike.
+        if [ $ended = 124 ] && { [ $tool = racecheck ] || [ $tool = initcheck ]; } &&
+            [ "$(grep -c '^=========' "$here/$tool.txt")" = 1 ]; then
             echo "It was stopped after 150 s, and had found nothing until then."
         elif [ $ended != 0 ]; then
             tail -n 40 "$here/$tool.txt"
