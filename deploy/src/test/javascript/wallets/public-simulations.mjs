@@ -23,7 +23,7 @@ const { Evm, readHeader, RLP, accountOf, isCode, slotOf } = await bundle(
 
 /** @type {(name: string) => any} */
 const jsonOf = (name) => JSON.parse(readFileSync(join(set, name), 'utf8'));
-const { chainId } = jsonOf('genesis.json').config;
+const { config } = jsonOf('genesis.json');
 const accounts = new Map(Object.entries(jsonOf('headstate.json').accounts).map(([at, one]) => [at.toLowerCase(), one]));
 
 /** The chain's headers, newest first. */
@@ -45,17 +45,32 @@ function valueAtHead(leaf) {
 }
 
 /**
+ * Returns what parties would have stated of the chain at this block. No case names one from Prague to Osaka.
+ *
+ * @param {{ timestamp: number }} header
+ */
+function statedAt({ timestamp }) {
+  const name = timestamp < config.bpo2Time ? 'bpo1' : 'bpo2';
+  return {
+    statedFork: { name, since: config[`${name}Time`], until: Infinity },
+    blobs: Object.fromEntries(Object.entries(config.blobSchedule[name]).map(([key, value]) => [key, hex(value)])),
+  };
+}
+
+/**
  * @param {unknown[]} params
  * @param {number} depth how far the named block is below the head
  * @param {string} [fork] the rules, if not the block's own
  */
 function simulate(params, depth, fork) {
-  const block = { header: headers[depth], ancestors: headers.slice(depth).map(({ parentHash }) => parentHash) };
+  const ancestors = headers.slice(depth).map(({ parentHash }) => parentHash);
+  const block = { header: headers[depth], ancestors, ...statedAt(headers[depth]) };
   const read = async (leaves) => {
     assert.equal(depth, 0, 'the set has only the state at its head');
     return Object.fromEntries(leaves.map((leaf) => [leaf, valueAtHead(leaf)]));
   };
-  return new Evm({ chainId, fork }).answer('eth_simulateV1', params, block, { first: {}, read, done() {} });
+  const evm = new Evm({ chainId: config.chainId, fork });
+  return evm.answer('eth_simulateV1', params, block, { first: {}, read, done() {} });
 }
 
 /**
