@@ -57,6 +57,8 @@ if [ "$(id -u)" != 0 ] || ! command -v apt-get >/dev/null || ! sh .ci/install.sh
     echo "Programs could not be installed, which needs root on Debian 12 and micromamba. Tests that lack one are skipped and named."
 fi
 PATH=/opt/nodejs/bin:$PATH:/opt/nvcc/bin
+# nvcc 13.0 refuses GCC 16, so it gets Debian's own compiler.
+! command -v g++-12 >/dev/null || export NVCC_CCBIN="${NVCC_CCBIN:-g++-12}"
 
 if data=$(cd "${MORPHOGEN_TEST_DATA:-../shared/data}" 2>/dev/null && pwd); then
     export MORPHOGEN_TEST_DATA="$data"
