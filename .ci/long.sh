@@ -119,7 +119,8 @@ engines_on() (
 # The parts units, parties and releases take whatever no other part names, so that a new test cannot be left out.
 run_part() {
     case $part in
-        units) run -pl '!bench' -DskipITs "-Dtest.groups=$full_forms & !gpu" "$@" && units_in_typescript ;;
+        # Their full forms run for minutes, so the second compiler pays in every module.
+        units) run -pl '!bench' -DskipITs "-Dtest.groups=$full_forms & !gpu" -Dtest.jvm.tier=-XX:TieredStopAtLevel=4 "$@" && units_in_typescript ;;
         gpu-*) run -pl shard-node -am -DskipITs -Dtest.groups=gpu "-Dmorphogen.capability=${part#*-}" "$@" ;;
         parties) run_its "*IT,!AccidentsIT,!AnyProjectIT,!BadMachinesIT,!LostRowsIT,!PartitionsIT,!PlatformsIT,!ZooKeeperQuorumIT,!ReleaseIT,!WalletsIT#allCases+largeBlocks+watchersCatchUp,!$(echo "$chains" | sed 's/,/,!/g')" "$@" ;;
         accidents) run_its AccidentsIT "$@" ;;
