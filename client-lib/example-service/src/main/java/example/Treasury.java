@@ -67,10 +67,12 @@ public final class Treasury {
                 .map(Treasury::token)
                 .toList();
 
+        // Unlike connect(), start() lets the service come up while a party is away. The watch begins once both answer.
         try (Wallet wallet = Wallet.builder(arguments[0], arguments[1])
                 .relay(URI.create(arguments[2]))
                 .folder(folder.resolve("wallet"))
-                .connect()) {
+                .start()) {
+            printIfWaiting(wallet);
             Web3j web3j = Web3j.build(new MorphogenService(wallet));
             try {
                 Treasury treasury = new Treasury(wallet, web3j, key, folder);
@@ -81,6 +83,14 @@ public final class Treasury {
             } finally {
                 web3j.shutdown();
             }
+        }
+    }
+
+    private static void printIfWaiting(Wallet wallet) {
+        try {
+            wallet.blockNumber();
+        } catch (WalletException e) {
+            System.err.println("Waiting for the parties. " + e.getMessage());
         }
     }
 

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.fixture.Waits;
@@ -52,13 +53,16 @@ final class WalletRounds {
                 .upstream(node)
                 .headers(node)
                 .maxAge(Duration.ZERO)
-                .connect()) {
+                .start()) {
             var _ = wallet.watch(List.of(token), List.of(), _ -> watched.countDown());
+            // On a busy machine, a new JVM loads its classes for longer than connect() or a request waits.
+            assertThat(watched.await(Waits.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                    .as(() -> wallet.problems().toString())
+                    .isTrue();
             var _ = wallet.subscribe("[\"newHeads\"]", _ -> {}, _ -> {});
             assertThat(new BigInteger(wallet.call(token, HexFormat.of().parseHex("313ce567"))))
                     .as("decimals")
                     .isEqualTo(18);
-            watched.await();
             var _ = wallet.balanceAsync(Address.parse("a1".repeat(20)));
         }
         assertThat(ProcessHandle.current().descendants()).isEmpty();
