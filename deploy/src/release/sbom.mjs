@@ -3,8 +3,8 @@
 //   sbom.mjs licences SBOM JAR                    prints the SPDX ids of a jar's licences, one a line
 //   sbom.mjs add-npm SBOM PROJECT...              adds the npm packages that these projects run with
 //   sbom.mjs add-runtime SBOM JDK NAME=VERSION... adds the JDK in that folder, this Node.js, and these Debian packages
-//   sbom.mjs keep SBOM NAME...                    keeps of the jars only the named ones with their dependencies;
-//                                                 prints the jars that go, as NAME-VERSION
+//   sbom.mjs keep SBOM NAME...                    keeps of the jars only the named ones with their dependencies, but
+//                                                 none that is named as -NAME; prints the jars that go, as NAME-VERSION
 import { readFileSync, writeFileSync } from 'node:fs';
 
 /**
@@ -88,7 +88,7 @@ function keep(names) {
   for (const purl of needed) {
     sbom.dependencies.find(({ ref }) => ref === purl)?.dependsOn.forEach((next) => needed.add(next));
   }
-  const dropped = jars.filter(({ purl }) => !needed.has(purl));
+  const dropped = jars.filter(({ name, purl }) => !needed.has(purl) || names.includes(`-${name}`));
   const gone = new Set(dropped.map(({ purl }) => purl));
   sbom.components = sbom.components.filter(({ purl }) => !gone.has(purl));
   sbom.dependencies = sbom.dependencies

@@ -20,6 +20,14 @@ else
     node "$here/copy-node.mjs" "$folder/runtime"
     node "$here/sbom.mjs" add-runtime "$folder/sbom.json" "$JAVA_HOME"
 fi
+# Netty has its native libraries in a jar for each platform, which it names in its own way.
+classifier=$(echo "$platform" | sed 's/macos/osx/; s/x64/x86_64/; s/arm64/aarch_64/')
+for native in "$folder"/lib/netty-*_64.jar "$folder"/licences/netty-*_64; do
+    case $native in
+        *-"$classifier" | *-"$classifier".jar) ;;
+        *) rm -r "$native" ;;
+    esac
+done
 case $platform in
     windows-*)
         rm "$folder/bin/morphogen" "$folder/lib/launch.sh"

@@ -15,7 +15,8 @@ for part in bin lib licences docs sbom.json CHANGELOG.md LICENSE; do
     cp -R "$release/$part" "$folder"
 done
 rm -r "$folder/lib/demo" "$folder/lib/page"
-dropped=$(node "$here/sbom.mjs" keep "$folder/sbom.json" gateway picocli logback-classic jul-to-slf4j)
+# The gateway gives its metrics as text, so it needs no writer of Prometheus's binary format.
+dropped=$(node "$here/sbom.mjs" keep "$folder/sbom.json" gateway picocli logback-classic jul-to-slf4j -prometheus-metrics-exposition-formats)
 for jar in $dropped; do
     rm -r "${folder:?}/lib/$jar"*.jar "${folder:?}/licences/$jar"*
 done
