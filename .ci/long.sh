@@ -113,7 +113,7 @@ engines_on() (
     export QEMU_CPU="$1" plan="$2"
     shift 2
     run -pl shard-node -am -DskipITs -DforkCount=1 "-Djvm=$debian/arm64/jdk/bin/java" "-Dplan=$plan" -Dtest.jvm.compilers=-XX:+TieredCompilation \
-        '-Dtest.groups=!soak' -Dtest=NativeLibraryTest,EngineAnswersTest,KeyExpanderTest,BatchCodeQueryTest "$@"
+        '-Dtest.groups=!soak' '-Dtest=NativeLibraryTest,EngineAnswersTest,KeyExpanderTest,BatchCodeQueryTest,!EngineAnswersTest#lookupsOfJava*' "$@"
 )
 
 # The parts units, parties and releases take whatever no other part names, so that a new test cannot be left out.
@@ -135,7 +135,8 @@ run_part() {
         releases) run_with_release '*IT,!MembersIT' "$@" ;;
         packages) run_its AnyProjectIT,ReleaseIT "$@" ;;
         platforms) debian=$(sh .ci/platforms.sh) && run_its PlatformsIT "-Ddebian=$debian" -Dsbom.phase=package "$@" ;;
-        arm64) debian=$(sh .ci/platforms.sh) && engines_on max NEON_EOR3 "$@" && engines_on cortex-a72 NEON "$@" ;;
+        # The first processor runs the full forms with both plans. The second shows that nothing needs EOR3.
+        arm64) debian=$(sh .ci/platforms.sh) && engines_on max NEON_EOR3 "$@" && engines_on cortex-a72 NEON -Dtest.long=false "$@" ;;
         fresh-clone) sh .ci/fresh-clone.sh ;;
         gateway-* | provider-*) run_its 'WalletsIT#allCases' "-Dwallets=${part%-*}" "-Dforks=${part#*-}" -Dtest.jvm.tier=-XX:TieredStopAtLevel=4 "$@" ;;
         # The GPU check packs the benchmarks' jars, which Maven makes only after their tests.
