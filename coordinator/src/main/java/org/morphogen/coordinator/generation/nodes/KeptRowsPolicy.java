@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.morphogen.coordinator.generation.records.GenerationRecord;
@@ -73,18 +74,23 @@ public record KeptRowsPolicy(
                 .flatMap(record -> PlacedGeneration.kept(record).stream());
     }
 
-    /** Returns the generations that were kept whole, and that a recovery has not found so. Their rows may turn up like any others. */
+    /**
+     * Returns the generations that were kept whole, and that a recovery has not found so. Their rows may turn up like any others.
+     * If it loads an older snapshot although they are there, they have turned up since its search.
+     */
     public List<PlacedGeneration> missed() {
-        boolean recovers =
-                generations.stream().anyMatch(record -> !record.state().isFinal() && record.replacesLostGeneration());
+        OptionalLong recoversFrom = generations.stream()
+                .filter(record -> !record.state().isFinal() && record.replacesLostGeneration())
+                .mapToLong(record -> record.base().block().number())
+                .max();
         return generations.stream()
-                .filter(record -> recovers
+                .filter(record -> recoversFrom.isPresent()
                         && served.isEmpty()
                         && record.kept().filter(kept -> !kept.incomplete()).isPresent())
                 .flatMap(record -> PlacedGeneration.kept(record).stream())
                 .filter(kept -> kept.nodeIds().allMatch(nodes::containsKey)
                         && !isLoading(kept.generation())
-                        && !kept.isWholeOnDisks(nodes))
+                        && (!kept.isWholeOnDisks(nodes) || recoversFrom.getAsLong() < kept.block()))
                 .toList();
     }
 
