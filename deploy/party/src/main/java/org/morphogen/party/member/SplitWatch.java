@@ -55,22 +55,30 @@ final class SplitWatch {
     }
 
     private static Optional<Problem> stranger(Observation party, Member self, Predicate<Member> refuses) {
-        // The member that has admitted it may have been removed before it told the others.
-        boolean isNew = party.greetings().size() == 1
-                && party.roster()
-                        .withCa(self.getCa())
-                        .filter(entry -> entry.getState() == Member.State.ENROLLED)
-                        .isPresent();
         return party.roster().members().stream()
                 .filter(refuses)
+                .map(Member::getName)
                 .findFirst()
-                .map(machine -> problem(
-                        machine.getName(),
-                        machine.getName()
+                .map(name -> problem(
+                        name,
+                        name
                                 + " runs, but does not know this machine, so its folder is older than this machine's enrolment.",
                         "The members bring it up to date by themselves. If this lasts for minutes, "
-                                + (isNew ? "enrol this machine" : "remove " + machine.getName() + ", and enrol it")
-                                + " again with an empty folder."));
+                                + remedy(party, self, name)));
+    }
+
+    /** The member that has admitted this machine may have been removed before it told the others. */
+    private static String remedy(Observation party, Member self, String stranger) {
+        String replaceStranger = "remove " + stranger + ", and enrol it again with an empty folder.";
+        if (party.greetings().size() > 1) {
+            return replaceStranger;
+        }
+        boolean isNew = party.roster()
+                .withCa(self.getCa())
+                .filter(entry -> entry.getState() == Member.State.ENROLLED)
+                .isPresent();
+        return "enrol this machine again with an empty folder"
+                + (isNew ? "." : " if " + stranger + " serves the party. Otherwise " + replaceStranger);
     }
 
     private static Problem problem(String subject, String description, String advice) {

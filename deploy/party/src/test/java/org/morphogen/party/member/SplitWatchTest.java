@@ -8,8 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.morphogen.protocol.v1.Greeting;
+import org.morphogen.protocol.v1.Member;
 import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.ZooKeeperState;
 
@@ -27,6 +29,24 @@ class SplitWatchTest {
                 .asString()
                 .contains("ENSEMBLE_SPLIT", "pir1.a.example, against pir2.a.example and pir3.a.example");
         assertThat(problemsAfter(1, 8, 8, 8)).isEmpty();
+    }
+
+    /** It cannot tell whether the other folder is old, or the party has gone on without it. */
+    @Test
+    void aMachineThatNoMemberGreetsIsNotToldToRemoveOneThatServes() {
+        Observation alone = new Observation(
+                Rosters.of(3), Map.of(3, Greeting.getDefaultInstance()), Optional.empty(), Optional.empty(), List.of());
+        Predicate<Member> refuses = machine -> machine.getNumber() == 2;
+        assertThat(watch.problems(alone, Rosters.machine(3), refuses)).isEmpty();
+        nanos.addAndGet(Duration.ofMinutes(1).toNanos());
+
+        assertThat(watch.problems(alone, Rosters.machine(3), refuses))
+                .singleElement()
+                .extracting(Problem::getAdvice)
+                .asString()
+                .endsWith(
+                        "enrol this machine again with an empty folder if pir2.a.example serves the party. Otherwise remove"
+                                + " pir2.a.example, and enrol it again with an empty folder.");
     }
 
     private List<Problem> problemsAfter(int seconds, long... epochs) {
