@@ -82,13 +82,18 @@ final class SimInvariants {
                 "A removed machine has joined the quorum.");
     }
 
-    /** Call it before the leader's new epoch counts as a record. */
+    /**
+     * Call it before the leader's new epoch counts as a record. Nobody waits for a suspended machine, which may stay off for
+     * weeks.
+     */
     void elected(SimEnsemble.Server leader) {
         require(
                 leader.zxid > 0
                         || leader.machine.isBehind
                         || leader.machine.isGone
                         || leader.machine.member.roster().members().stream()
+                                .filter(entry -> entry.getState() != Member.State.SUSPENDED
+                                        || world.reaches(leader.machine, world.machine(entry.getNumber())))
                                 .map(entry -> world.machine(entry.getNumber()))
                                 .filter(other -> !other.isGone && other.zooKeeper.zxid > 0)
                                 .max(Comparator.comparingLong(other -> other.zooKeeper.zxid))
@@ -131,8 +136,17 @@ final class SimInvariants {
         boolean isMoved = world.lastView
                         .filter(now -> now.generation() == last.generation())
                         .isPresent()
-                && isWhole(last, true);
+                && (isWhole(last, true) || isWholeButForARemoval(last, machine.zooKeeper.records.roster));
         require(isReplaced || isForced || isMoved, "Sound rows have been deleted.");
+    }
+
+    /** The leader may still move rows to a machine whose removal by force has not reached the records. */
+    private boolean isWholeButForARemoval(PlacedGeneration generation, Roster recorded) {
+        return world.machines.stream()
+                        .filter(machine -> !machine.isGone || (machine.isUp() && recorded.has(machine.entry)))
+                        .mapToInt(machine -> sound(machine.node.disk, generation))
+                        .reduce(0, (one, other) -> one | other)
+                == SimNode.ALL;
     }
 
     /** A node can tell only what its own share lacks, and how old that is. */

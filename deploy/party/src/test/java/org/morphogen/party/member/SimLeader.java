@@ -277,7 +277,8 @@ final class SimLeader {
                     .filter(assignment -> node.accepts()
                             && node.share(assignment) != 0
                             && node.held(assignment.generation())
-                                    .filter(held -> held.version == assignment.version())
+                                    // A node refuses an assignment that is older than its own.
+                                    .filter(held -> held.version >= assignment.version())
                                     .isEmpty())
                     .map(assignment -> () -> node.hold(
                             records.get(assignment.generation()), assignment, records.head(assignment.generation())));

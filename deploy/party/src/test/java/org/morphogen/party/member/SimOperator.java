@@ -36,7 +36,7 @@ final class SimOperator {
         return commands.isEmpty();
     }
 
-    /** The operator knows which machine has been restored, and gives no command there. */
+    /** The operator knows which machine has been restored or has left, and gives no command there. */
     void tick() {
         world.remaining().stream().filter(this::isStranded).forEach(machine -> {
             machine.tell("is given up, since no member has heard of its enrolment");
@@ -45,7 +45,10 @@ final class SimOperator {
             hasGivenUp = true;
         });
         for (SimMachine console : world.remaining()) {
-            if (!console.isBehind && !console.isFull && console.member.roster().has(console.entry)) {
+            if (!console.isBehind
+                    && !console.isFull
+                    && console.member.roster().has(console.entry)
+                    && !console.zooKeeper.records.roster.hasRemoved(console.number)) {
                 console.run(() -> commands.removeIf(command -> command.test(console)));
             }
         }
@@ -58,11 +61,6 @@ final class SimOperator {
                 .toList();
         return sponsors.containsKey(machine)
                 && sponsors.get(machine).isGone
-                && machine.member
-                        .roster()
-                        .withCa(machine.entry.getCa())
-                        .filter(own -> own.getState() == Member.State.ENROLLED)
-                        .isPresent()
                 && !others.isEmpty()
                 && others.stream()
                         .allMatch(other -> other.member.roster().lacks(machine.entry)

@@ -107,7 +107,8 @@ final class SimRows {
         Optional<SimMachine> spare = eligible(answering).stream()
                 .filter(machine -> staying.size() < world.setup.replicas() && !present.contains(machine))
                 .findFirst();
-        if (spare.isPresent() && haveShard.test(answering)) {
+        // RebalancePlanner adds a replica even if no node that answers has the shard.
+        if (spare.isPresent()) {
             return Stream.concat(present.stream(), spare.stream()).toList();
         }
         return staying.size() < present.size()
