@@ -5,6 +5,7 @@
 //   sbom.mjs add-runtime SBOM JDK NAME=VERSION... adds the JDK in that folder, this Node.js, and these Debian packages
 //   sbom.mjs keep SBOM NAME...                    keeps of the jars only the named ones with their dependencies, but
 //                                                 none that is named as -NAME; prints the jars that go, as NAME-VERSION
+//   sbom.mjs keep-native SBOM CLASSIFIER          keeps of the jars for one platform only those with this classifier
 import { readFileSync, writeFileSync } from 'node:fs';
 
 /**
@@ -89,18 +90,33 @@ function keep(names) {
     sbom.dependencies.find(({ ref }) => ref === purl)?.dependsOn.forEach((next) => needed.add(next));
   }
   const dropped = jars.filter(({ name, purl }) => !needed.has(purl) || names.includes(`-${name}`));
-  const gone = new Set(dropped.map(({ purl }) => purl));
+  drop(dropped);
+  dropped.forEach(({ name, version }) => console.log(`${name}-${version}`));
+}
+
+/**
+ * Removes jars. What has depended on one of them then depends on what that one needs.
+ *
+ * @param {Component[]} jars
+ */
+function drop(jars) {
+  const gone = new Set(jars.map(({ purl }) => purl));
+  /** @type {(purl: string) => string[]} */
+  const remaining = (purl) =>
+    gone.has(purl) ? (sbom.dependencies.find(({ ref }) => ref === purl)?.dependsOn ?? []).flatMap(remaining) : [purl];
   sbom.components = sbom.components.filter(({ purl }) => !gone.has(purl));
   sbom.dependencies = sbom.dependencies
     .filter(({ ref }) => !gone.has(ref))
-    .map(({ ref, dependsOn }) => ({ ref, dependsOn: dependsOn.filter((purl) => !gone.has(purl)) }));
+    .map(({ ref, dependsOn }) => ({ ref, dependsOn: [...new Set(dependsOn.flatMap(remaining))] }));
   add([]);
-  dropped.forEach(({ name, version }) => console.log(`${name}-${version}`));
 }
 
 switch (command) {
   case 'keep':
     keep(operands);
+    break;
+  case 'keep-native':
+    drop(sbom.components.filter(({ purl = '' }) => /classifier=[\w-]+_64/.test(purl) && !purl.includes(operands[0])));
     break;
   case 'licences':
     licencesOf(operands[0]).forEach((id) => console.log(id));

@@ -28,6 +28,7 @@ for native in "$folder"/lib/netty-*_64.jar "$folder"/licences/netty-*_64; do
         *) rm -r "$native" ;;
     esac
 done
+node "$here/sbom.mjs" keep-native "$folder/sbom.json" "$classifier"
 case $platform in
     windows-*)
         rm "$folder/bin/morphogen" "$folder/lib/launch.sh"
