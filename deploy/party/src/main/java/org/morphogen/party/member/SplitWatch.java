@@ -77,8 +77,11 @@ final class SplitWatch {
                 .withCa(self.getCa())
                 .filter(entry -> entry.getState() == Member.State.ENROLLED)
                 .isPresent();
-        return "enrol this machine again with an empty folder"
-                + (isNew ? "." : " if " + stranger + " serves the party. Otherwise " + replaceStranger);
+        String replaceSelf = "enrol this machine again with an empty folder";
+        return isNew
+                ? replaceSelf + "."
+                : "%s But if %s serves the party and its folder has not been restored from a copy, %s instead."
+                        .formatted(replaceStranger, stranger, replaceSelf);
     }
 
     private static Problem problem(String subject, String description, String advice) {

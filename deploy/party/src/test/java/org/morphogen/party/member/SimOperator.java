@@ -59,14 +59,25 @@ final class SimOperator {
         List<SimMachine> others = world.remaining().stream()
                 .filter(other -> !other.equals(machine))
                 .toList();
+        boolean isNew = machine.member
+                .roster()
+                .withCa(machine.entry.getCa())
+                .filter(own -> own.getState() == Member.State.ENROLLED)
+                .isPresent();
         return sponsors.containsKey(machine)
                 && sponsors.get(machine).isGone
+                && (isNew || isServedBy(others))
                 && !others.isEmpty()
                 && others.stream()
                         .allMatch(other -> other.member.roster().lacks(machine.entry)
                                 && other.member.hasQuorum()
                                 && !other.isBehind
                                 && other.zooKeeper.records.roster.lacks(machine.entry));
+    }
+
+    private boolean isServedBy(List<SimMachine> machines) {
+        return world.invariants.servesAtHead()
+                && machines.containsAll(world.invariants.leader().orElseThrow().answering());
     }
 
     /** The new machine starts once it has an answer, and repeats a call whose answer is lost. */
