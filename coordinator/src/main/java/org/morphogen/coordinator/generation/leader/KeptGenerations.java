@@ -1,7 +1,6 @@
 package org.morphogen.coordinator.generation.leader;
 
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.morphogen.coordinator.generation.nodes.KeptRowsPolicy;
 import org.morphogen.coordinator.generation.nodes.PartyObservation;
 import org.morphogen.coordinator.generation.publication.Publications;
@@ -32,8 +31,8 @@ record KeptGenerations(GenerationStore store, Publications publications, boolean
             returnTo(late.get(), now);
         } else {
             policy.replaced().forEach(store::release);
-            Stream.concat(policy.useless().stream(), policy.missed().stream())
-                    .forEach(old -> store.retire(old.record(), old.toKeep(now.statuses())));
+            policy.useless().forEach(old -> store.retire(old.record(), old.toKeep(now.statuses())));
+            policy.missed().forEach(old -> store.retire(old.record(), old.toKeepAsIncomplete()));
         }
     }
 

@@ -102,6 +102,11 @@ public record PlacedGeneration(GenerationRecord record, AssignmentRecord assignm
         return new KeptRows(block(), Optional.of(assignment), window, !isWhole(nodes), false);
     }
 
+    /** Like {@link #toKeep}, for rows to which the party is to return as soon as they are whole. */
+    public KeptRows toKeepAsIncomplete() {
+        return toKeep(Map.of());
+    }
+
     private boolean isAssigned(GenerationStatus held, String node) {
         return held.getGeneration() == generation()
                 && held.getSnapshotDigest().equals(DeltaCodec.bytes(record.digest()))

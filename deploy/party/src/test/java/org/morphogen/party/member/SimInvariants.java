@@ -136,7 +136,9 @@ final class SimInvariants {
         boolean isMoved = world.lastView
                         .filter(now -> now.generation() == last.generation())
                         .isPresent()
-                && (isWhole(last, true) || isWholeButForARemoval(last, machine.zooKeeper.records.roster));
+                && (isWhole(last, true)
+                        || leader().filter(leader -> isWholeButForARemoval(last, leader.records.roster))
+                                .isPresent());
         require(isReplaced || isForced || isMoved, "Sound rows have been deleted.");
     }
 

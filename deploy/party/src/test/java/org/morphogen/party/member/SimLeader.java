@@ -115,8 +115,8 @@ final class SimLeader {
             returnTo(late.get());
         } else {
             kept.replaced().forEach(record -> write("releases", record, () -> records.finish(record.replaced())));
-            Stream.concat(kept.useless().stream(), kept.missed().stream())
-                    .forEach(old -> keep(old, old.toKeep(statuses(answering))));
+            kept.useless().forEach(old -> keep(old, old.toKeep(statuses(answering))));
+            kept.missed().forEach(old -> keep(old, old.toKeepAsIncomplete()));
         }
         records.staging().ifPresent(staging -> publish(staging, answering));
         if (records.stall != StallReason.ROWS_LOST && world.hasPassed(RETIRED_GRACE, servedNanos)) {
