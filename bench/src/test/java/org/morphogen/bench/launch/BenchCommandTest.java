@@ -292,6 +292,7 @@ class BenchCommandTest {
 
     @Test
     @Tag("long")
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void aCrowdReplaysAWallet() {
         int code = run("crowd", "--leaves=300000", "--shards=2", "--wallets=8", "--seconds=15", "--iterations=1");
 
