@@ -69,19 +69,16 @@ final class SplitWatch {
 
     /** The member that has admitted this machine may have been removed before it told the others. */
     private static String remedy(Observation party, Member self, String stranger) {
-        String replaceStranger = "remove " + stranger + ", and enrol it again with an empty folder.";
-        if (party.greetings().size() > 1) {
-            return replaceStranger;
-        }
-        boolean isNew = party.roster()
-                .withCa(self.getCa())
-                .filter(entry -> entry.getState() == Member.State.ENROLLED)
-                .isPresent();
-        String replaceSelf = "enrol this machine again with an empty folder";
+        boolean isNew = party.greetings().size() == 1
+                && party.roster()
+                        .withCa(self.getCa())
+                        .filter(entry -> entry.getState() == Member.State.ENROLLED)
+                        .isPresent();
         return isNew
-                ? replaceSelf + "."
-                : "%s But if %s serves the party and its folder has not been restored from a copy, %s instead."
-                        .formatted(replaceStranger, stranger, replaceSelf);
+                ? "enrol this machine again with an empty folder."
+                : ("remove %1$s, and enrol it again with an empty folder. But if %1$s serves the party, and has not been restored"
+                                + " from a copy since this machine's enrolment, enrol this machine again with an empty folder instead.")
+                        .formatted(stranger);
     }
 
     private static Problem problem(String subject, String description, String advice) {

@@ -45,8 +45,8 @@ class SplitWatchTest {
                 .extracting(Problem::getAdvice)
                 .asString()
                 .endsWith(
-                        "remove pir2.a.example, and enrol it again with an empty folder. But if pir2.a.example serves the party"
-                                + " and its folder has not been restored from a copy, enrol this machine again with an empty folder instead.");
+                        "remove pir2.a.example, and enrol it again with an empty folder. But if pir2.a.example serves the party,"
+                                + " and has not been restored from a copy since this machine's enrolment, enrol this machine again with an empty folder instead.");
     }
 
     private List<Problem> problemsAfter(int seconds, long... epochs) {
